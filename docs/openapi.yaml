@@ -602,7 +602,7 @@ paths:
                         failed: { type: array, items: { type: string }, description: "Standby: the candidates that have failed. Features: the selected members that can't run the group's features" }
                         replication: { type: string, description: "Services: the replication algorithm" }
                         replicas: { type: array, items: { type: string }, description: "Services: the members that are ready, longest-serving first" }
-                        inactive: { type: array, items: { type: string }, description: "Services: the members that are fetching the state, or have no object" }
+                        inactive: { type: array, items: { type: string }, description: "Services: the members that are loading the state, or are writing their last checkpoint" }
                         calls: { type: integer, description: "Services: the calls that this member has seen" }
                         detail: { type: string, description: "Services and agreements: what is wrong at this member, or empty" }
                         version: { type: string, description: "Features: the version in the ID" }

@@ -5,25 +5,24 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * An object whose state can be saved and loaded. These methods are called on worker threads, never while the object
- * executes a call of the service.
+ * An object whose state can be saved and loaded. These methods are never called while the object executes a call of the
+ * service. They run on worker threads, except that closing the registration calls {@link #save} on the closing thread.
  */
 public interface Replicated {
 
-    /** Maximum size of the state, in bytes. */
-    int MAX_STATE_BYTES = 32 << 20;
-
     /**
-     * Writes everything that later calls depend on. Also called periodically while the service runs.
+     * Writes everything that later calls depend on, and changes nothing. Called for each checkpoint. The objects of
+     * other releases load these bytes, so begin with a version number if the format may change.
      *
-     * @throws IOException if the stream accepts no more bytes: the state is too large
+     * @throws IOException if the state can't be written. As with a state that exceeds the memory budget, the object
+     *     keeps serving, and the nodes report a condition until a checkpoint succeeds
      */
     void save(OutputStream out) throws IOException;
 
     /**
-     * Replaces the object's state with this one.
+     * Replaces the object's whole state. After a failure, the object may be in any state when this is called.
      *
-     * @throws IOException if the state can't be read; this object then stops serving
+     * @throws IOException if the state can't be read; this object then does not serve, and its node is not ready
      */
     void load(InputStream in) throws IOException;
 }

@@ -19,7 +19,6 @@ public final class ServiceBuilder<T> {
     private final String name;
     private final T object;
     private boolean stateless;
-    private ServiceSpec.MismatchPolicy onMismatch = ServiceSpec.MismatchPolicy.COUNT;
     private Optional<ValueEncoding> encoding = Optional.empty();
     private Map<String, Object> properties = Map.of();
 
@@ -33,15 +32,6 @@ public final class ServiceBuilder<T> {
     /** Declares that the object keeps no state between calls. */
     public ServiceBuilder<T> stateless() {
         stateless = true;
-        return this;
-    }
-
-    /**
-     * Ejects a member whose results differ from the majority's. It then rejoins with the state of the others. By
-     * default, mismatches are only counted.
-     */
-    public ServiceBuilder<T> ejectOnMismatch() {
-        onMismatch = ServiceSpec.MismatchPolicy.EJECT;
         return this;
     }
 
@@ -68,7 +58,8 @@ public final class ServiceBuilder<T> {
 
     /**
      * Registers the object with active replication: every replica executes every call, in log order. The object must be
-     * deterministic.
+     * deterministic. A caller gets a result when a majority of the replicas has computed it. A replica with another
+     * result is ejected from the service, and returns with the state of the others.
      *
      * @throws IllegalArgumentException see {@link Services#register}
      */
@@ -88,8 +79,7 @@ public final class ServiceBuilder<T> {
 
     /** Registers the object with the replication algorithm of this name. */
     public Registration using(String algorithm) {
-        return services.register(
-                new ServiceSpec<>(type, name, object, algorithm, stateless, onMismatch, encoding, properties));
+        return services.register(new ServiceSpec<>(type, name, object, algorithm, stateless, encoding, properties));
     }
 
     /**

@@ -11,9 +11,9 @@ import org.consort.MemberId;
  * @param algorithm name of its data replication algorithm
  * @param interfaces names of its interfaces
  * @param generation the index at which it was founded; changes if it is founded again
- * @param replicas the members that replicate it, longest-serving first
+ * @param replicas the members that have an object: first those that serve, longest-serving first
  * @param calls number of calls that this member has seen
- * @param mismatches how often a member's results differed from the majority's, as far as this member has seen
+ * @param mismatches how often a replica was ejected because its results differed, as far as this member has seen
  * @param detail why this node's object does not serve, or which call has stalled it, as a message for operators;
  *     otherwise empty
  */
@@ -31,10 +31,10 @@ public record ServiceInfo(
     public enum Role {
         /** Its object serves calls. */
         READY,
-        /** It has the state, but no object is registered. */
-        DORMANT,
-        /** It is fetching the state from another member. */
-        FETCHING
+        /** Its object is waiting for a checkpoint, or is loading the state. */
+        LOADING,
+        /** Its object was withdrawn, and it is writing the object's last checkpoint. */
+        SAVING
     }
 
     /**

@@ -3,6 +3,9 @@ package org.consort.service;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.consort.NotExecutedException;
+import org.consort.spi.Blocking;
 import org.consort.spi.service.Futures;
 import org.consort.spi.service.Invocation;
 import org.consort.spi.service.ServiceInterface;
@@ -11,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns method calls into invocations of a service, and their outcomes into results and exceptions. Thread-safe. */
 final class ServiceProxy implements InvocationHandler {
+
+    private static final long FIRST_PAUSE_NANOS = 1_000_000;
+    private static final long MAX_PAUSE_NANOS = 100_000_000;
 
     private final ServiceInvoker invoker;
     private final Class<?> type;
@@ -40,7 +46,38 @@ final class ServiceProxy implements InvocationHandler {
         Invocation invocation = new Invocation(name, methods.method(method), given);
         return invocation.method().isAsynchronous()
                 ? Futures.as(invoker.invoke(invocation), invocation.method())
-                : invoker.await(invocation, timeout);
+                : await(invocation);
+    }
+
+    /** Repeats the call while it is certainly not executed, for a reason that passes. */
+    private @Nullable Object await(Invocation invocation) throws Throwable {
+        long startNanos = System.nanoTime();
+        Duration left = timeout;
+        for (long pauseNanos = FIRST_PAUSE_NANOS; ; pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS)) {
+            try {
+                return invoker.await(invocation, left);
+            } catch (NotExecutedException e) {
+                if (!e.reason().isRetryable() || invoker.hasLeft() || !pause(pauseNanos)) {
+                    throw e;
+                }
+                left = timeout.minusNanos(System.nanoTime() - startNanos);
+                // A last attempt that has no time for an answer would make the outcome unknown.
+                if (left.compareTo(timeout.dividedBy(10)) < 0) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Returns false if the thread is interrupted. */
+    private static boolean pause(long nanos) {
+        try {
+            Blocking.await(new CompletableFuture<>(), nanos);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     private Object ofObject(Object self, Method method, @Nullable Object @Nullable [] arguments) {

@@ -13,7 +13,6 @@ import org.consort.spi.replication.ValueEncoding;
  * @param object called on worker threads, one call at a time; must be {@link Replicated}, unless it is stateless
  * @param algorithm name of the data replication algorithm
  * @param stateless whether it keeps no state between calls
- * @param onMismatch what happens to a member whose results differ from the majority's
  * @param encoding the encoding of arguments and results; empty for the default
  * @param properties the replica's properties; see {@link ServiceBuilder#properties}
  */
@@ -23,7 +22,6 @@ public record ServiceSpec<T>(
         T object,
         String algorithm,
         boolean stateless,
-        MismatchPolicy onMismatch,
         Optional<ValueEncoding> encoding,
         Map<String, Object> properties) {
 
@@ -35,14 +33,6 @@ public record ServiceSpec<T>(
 
     /** One member executes the calls, and the others follow its state. */
     public static final String HOT_STANDBY = "hot-standby";
-
-    /** What happens to a member whose results differ from the majority's. */
-    public enum MismatchPolicy {
-        /** The difference is counted, see {@link ServiceInfo#mismatches}. */
-        COUNT,
-        /** The member is ejected, and rejoins with the state of the others. */
-        EJECT
-    }
 
     /**
      * Checks the configuration.

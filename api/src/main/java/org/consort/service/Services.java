@@ -14,11 +14,11 @@ import org.consort.spi.service.ServiceInvoker;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Makes plain objects highly available. Each replica of a service is an object at one member, and every call is an
- * entry of the group's log.
+ * Makes plain objects highly available. Each replica of a service is an object at one member, and every call that is
+ * not {@linkplain ReadOnly read-only} is an entry of the group's log. All members keep the service's state, as a
+ * checkpoint and the entries since.
  *
  * <pre>{@code
- * group.joined().join();
  * Services services = group.get(Services.class);
  * services.replicate(Counter.class, "counter", new PlainCounter()).active();   // at each replica
  * Counter counter = services.proxy(Counter.class, "counter");                  // at any member
@@ -51,6 +51,9 @@ public interface Services {
      * serves until the registration is closed. If no other member's object serves, calls from this node wait until this
      * one does. {@link #replicate} is more convenient.
      *
+     * <p>Closing the registration of a stateful {@code active} object blocks. It waits up to 30 seconds for the running
+     * call, and then saves a last checkpoint, so that the next object executes no call again.
+     *
      * @throws IllegalArgumentException if the interface has a type that can't be encoded, or the algorithm is not
      *     installed at this node
      * @throws IllegalStateException if another object with the same name is registered at this node, or this object is
@@ -71,16 +74,35 @@ public interface Services {
     Registration install(ValueEncoding encoding);
 
     /**
-     * Completes when this node's replica first starts serving. Fails if the group refuses the replica, or if this node
-     * leaves the group or has left it. It also fails once no member has had the service's state for three seconds. The
-     * replica then still starts when the state returns, or when the service is {@linkplain #remove removed}.
+     * Completes when this node's replica has loaded the service's state, and serves. Fails with an
+     * {@link IllegalStateException} if the group refuses the replica, or if the object has failed and has not started
+     * again. Fails with a {@link NotExecutedException} if this node leaves the group or has left it.
      */
     CompletableFuture<ServiceInfo> ready(String name);
 
     /**
+     * Makes a replica save the service's state, and completes when that checkpoint is in the log. No object then
+     * executes an earlier call again, even after a crash of all replicas. Consort takes checkpoints by itself too. Does
+     * nothing for a stateless service.
+     *
+     * @return fails with {@link NotExecutedException} if no replica serves, or none can save its state
+     */
+    CompletableFuture<Void> checkpoint(String name);
+
+    /**
+     * Lets this node's object serve although its replay of the calls since the last checkpoint gave other results than
+     * the callers got. <b>Acknowledged results may no longer be true afterwards.</b> The safe alternative is to start
+     * the release that executed those calls.
+     *
+     * @return like {@link #ready}. Fails with {@link NotExecutedException} unless this node's object is waiting because
+     *     its replay differs
+     */
+    CompletableFuture<ServiceInfo> acceptReplay(String name);
+
+    /**
      * Removes a service with its state, which the group otherwise keeps when all registrations are closed. Completes
-     * exceptionally with {@link NotExecutedException} if there is no such service, or if a member still has an object
-     * that serves or is fetching the state. If the state was lost, this lets a waiting object create the service again.
+     * exceptionally with {@link NotExecutedException} if there is no such service, or if a member still has a replica.
+     * An object that has failed but is still registered then creates the service again from its own state.
      */
     CompletableFuture<Void> remove(String name);
 
@@ -94,7 +116,9 @@ public interface Services {
      * whichever members replicate it.
      *
      * <p>Methods that return {@link CompletableFuture} or {@link java.util.concurrent.CompletionStage} do not block,
-     * and complete on the group's callback thread. All other methods block.
+     * and complete on the group's callback thread. All other methods block. Calls wait until this node has joined the
+     * group for the first time. A blocking call is also repeated until its timeout while it is not executed for a
+     * {@linkplain org.consort.Outcome.Reason#isRetryable reason that passes}.
      *
      * <p>A method of an {@code active} service must not call a service, since each replica would do so: the call is
      * refused. A call that leads back to the calling service is refused, or times out after {@link #DEFAULT_TIMEOUT}.
@@ -108,8 +132,7 @@ public interface Services {
      */
     default <T> T proxy(Class<T> type, String name, Duration timeout) {
         // Only in a default method is 'this' the object that users hold. A proxy that the model created would still
-        // call the
-        // old version after a bundle update.
+        // call the old version after a bundle update.
         if (!(this instanceof ServiceInvoker invoker)) {
             throw new UnsupportedOperationException(getClass().getName() + " does not implement ServiceInvoker");
         }

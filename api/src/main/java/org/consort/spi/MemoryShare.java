@@ -5,7 +5,7 @@ package org.consort.spi;
  * smaller than the heap. See {@code docs/operations/memory-budget.md}.
  */
 public enum MemoryShare {
-    /** The replicated state: rows, regions and jars. */
+    /** The replicated state: rows, regions, jars and the checkpoints of services. */
     STATE(24),
     /** The database's history of writes. */
     HISTORY(3),

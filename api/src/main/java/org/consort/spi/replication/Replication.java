@@ -45,8 +45,8 @@ public interface Replication {
     void changed(List<MemberId> replicas, List<MemberId> present, long index);
 
     /**
-     * This member's object has executed a call of {@link ReplicationContext#execute}. The calls are reported in their
-     * order.
+     * This member's object has executed a call of {@link ReplicationContext#execute}, and the replicas have agreed on
+     * its result. The calls are reported in their order.
      */
     default void executed(ServiceCall call, ByteBuffer result) {}
 

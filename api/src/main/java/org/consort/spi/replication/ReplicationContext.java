@@ -19,13 +19,13 @@ public interface ReplicationContext {
     /** This member. */
     MemberId self();
 
-    /** Whether a member whose results differ must leave the group. */
-    boolean ejectsOnMismatch();
-
     /** Whether this member's object has executed all its calls; false if there is no object. */
     boolean isIdle();
 
-    /** Makes the objects of all replicas execute this call. Call this only while handling a log event. */
+    /**
+     * Makes the objects of all replicas execute this call. The host compares their results, and ejects a replica that
+     * differs from the majority. Call this only while handling a log event.
+     */
     void execute(ServiceCall call);
 
     /**
@@ -64,13 +64,4 @@ public interface ReplicationContext {
 
     /** Refuses the call because too many calls are waiting. Only allowed during {@link Replication#ordered}. */
     void refuse(String why);
-
-    /** Makes a member's object stop serving and fetch the state again. Call this only while handling a log event. */
-    void demote(MemberId member, String why);
-
-    /**
-     * Counts that a member's results differ from the majority's, and ejects the member if {@link #ejectsOnMismatch} is
-     * true. Call this only while handling a log event.
-     */
-    void mismatch(MemberId member, String why);
 }

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The result of calls that an object has executed before their outcome is in the log.
  *
- * @param calls in the order in which they were executed
+ * @param calls in the order in which they were executed; these may be only some calls of the attempt
  * @param results the result of each call
  * @param change the change of the object's state
  */

@@ -45,6 +45,19 @@ public final class ServiceInterface {
         }
         this.type = type;
         add(type);
+        Map<String, Long> overloads = methods.values().stream()
+                .collect(Collectors.groupingBy(ServiceInterface::arity, Collectors.counting()));
+        methods.replaceAll((signature, each) -> new ServiceMethod(
+                each.method(),
+                signature,
+                each.parameterTypes(),
+                each.returnType(),
+                each.exceptionTypes(),
+                overloads.getOrDefault(arity(each), 0L) > 1));
+    }
+
+    private static String arity(ServiceMethod method) {
+        return method.method().getName() + "/" + method.parameterTypes().size();
     }
 
     private void add(Type part) {
@@ -72,7 +85,7 @@ public final class ServiceInterface {
             List<Class<?>> exceptions = resolve(method.getGenericExceptionTypes(), arguments).stream()
                     .<Class<?>>map(TypeArguments::raw)
                     .toList();
-            methods.put(signature, new ServiceMethod(method, signature, parameters, returned, exceptions));
+            methods.put(signature, new ServiceMethod(method, signature, parameters, returned, exceptions, false));
         }
     }
 

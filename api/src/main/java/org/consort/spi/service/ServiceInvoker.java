@@ -19,6 +19,9 @@ public interface ServiceInvoker {
      */
     void check(Class<?> type, String name);
 
+    /** Whether this node has left the group permanently, so that repeating a call is useless. */
+    boolean hasLeft();
+
     /**
      * Calls a service without blocking.
      *

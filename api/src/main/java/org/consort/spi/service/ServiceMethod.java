@@ -17,9 +17,15 @@ import org.consort.spi.replication.TypeArguments;
  * @param parameterTypes the types of the arguments
  * @param returnType the declared return type
  * @param exceptionTypes the exceptions that it declares
+ * @param isOverloaded whether the interface has another method with this name and number of parameters
  */
 public record ServiceMethod(
-        Method method, String signature, List<Type> parameterTypes, Type returnType, List<Class<?>> exceptionTypes) {
+        Method method,
+        String signature,
+        List<Type> parameterTypes,
+        Type returnType,
+        List<Class<?>> exceptionTypes,
+        boolean isOverloaded) {
 
     /** Copies the lists. */
     public ServiceMethod {

@@ -9,6 +9,7 @@ final class BoundedOutput extends OutputStream {
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final int limitBytes;
+    private boolean isExceeded;
 
     BoundedOutput(int limitBytes) {
         this.limitBytes = limitBytes;
@@ -26,12 +27,15 @@ final class BoundedOutput extends OutputStream {
         bytes.write(from, offset, length);
     }
 
-    byte[] toByteArray() {
+    /** Also fails if the writer has ignored an exception. */
+    byte[] toByteArray() throws TooLong {
+        check(0);
         return bytes.toByteArray();
     }
 
-    private void check(int more) throws IOException {
-        if (bytes.size() + (long) more > limitBytes) {
+    private void check(int more) throws TooLong {
+        isExceeded |= bytes.size() + (long) more > limitBytes;
+        if (isExceeded) {
             throw new TooLong("more than " + limitBytes + " bytes");
         }
     }

@@ -32,6 +32,7 @@ final class CallIds {
 
     /** The first call with an ID. */
     static final class Call {
+        final String id;
         final long index;
         final int checksum;
 
@@ -43,7 +44,8 @@ final class CallIds {
         /** The callers at this member that have repeated it. */
         final List<PendingCall> waiting = new ArrayList<>();
 
-        private Call(long index, int checksum) {
+        private Call(String id, long index, int checksum) {
+            this.id = id;
             this.index = index;
             this.checksum = checksum;
         }
@@ -75,7 +77,7 @@ final class CallIds {
     }
 
     void add(String id, long index, int checksum) {
-        Call call = new Call(index, checksum);
+        Call call = new Call(id, index, checksum);
         byId.put(id, call);
         byIndex.put(index, call);
         if (byId.size() > LIMIT) {
@@ -85,6 +87,11 @@ final class CallIds {
             byIndex.remove(oldest.index);
             giveUp(oldest);
         }
+    }
+
+    /** Forgets a call that has had no effect, so that a repetition is executed. */
+    void remove(long index) {
+        Optional.ofNullable(byIndex.remove(index)).ifPresent(call -> byId.remove(call.id));
     }
 
     /** Callers give up without notice, so only the latest ones are kept. */

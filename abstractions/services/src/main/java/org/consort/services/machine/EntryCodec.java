@@ -1,6 +1,7 @@
 package org.consort.services.machine;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.consort.ConsortException;
 import org.consort.Outcome;
@@ -13,7 +14,7 @@ final class EntryCodec {
     static final int CALL = 1;
     static final int REPLICATE = 2;
     static final int RETIRE = 3;
-    static final int STATE = 4;
+    static final int CHUNK = 4;
     static final int REPLICA_MESSAGE = 5;
     static final int REMOVE = 6;
 
@@ -22,6 +23,20 @@ final class EntryCodec {
 
     /** The result of a call that was repeated, or a request for it. */
     static final int RESULT = 8;
+
+    /** An object has loaded the state. */
+    static final int SERVE = 9;
+
+    static final int VOTES = 10;
+
+    /** A user asks for a checkpoint. */
+    static final int CHECKPOINT = 11;
+
+    /** A member gives up its checkpoint. Without a reason, that is not a failure of its object. */
+    static final int CHECKPOINT_FAILED = 12;
+
+    /** See {@link Departures}. */
+    static final int LEAVE = 13;
 
     /** Enough for the small fields of most entries. */
     private static final int HEADER_BYTES = 128;
@@ -58,31 +73,62 @@ final class EntryCodec {
     }
 
     static ByteBuffer replicate(ReplicaRequest request) {
-        ByteWriter out = entry(REPLICATE, request.initial().length);
+        ByteWriter out = entry(REPLICATE, 0);
         request.writeTo(out);
         return out.buffer();
     }
 
-    static ByteBuffer retire(String service, boolean keeps) {
-        return entry(RETIRE, 0).putText(service).putFlag(keeps).buffer();
+    /** @param since identifies the role for which the object was loaded */
+    static ByteBuffer serve(String service, long since, boolean acceptsReplay) {
+        return entry(SERVE, 0)
+                .putText(service)
+                .putLong(since)
+                .putFlag(acceptsReplay)
+                .buffer();
+    }
+
+    static ByteBuffer retire(String service, Retirement why) {
+        ByteWriter out = entry(RETIRE, 0).putText(service);
+        why.writeTo(out);
+        return out.buffer();
     }
 
     static ByteBuffer remove(String service) {
         return entry(REMOVE, 0).putText(service).buffer();
     }
 
+    static ByteBuffer checkpoint(String service, long token) {
+        return entry(CHECKPOINT, 0).putText(service).putLong(token).buffer();
+    }
+
+    static ByteBuffer leave(boolean blocksGroup) {
+        return entry(LEAVE, 0).putFlag(blocksGroup).buffer();
+    }
+
     static ByteBuffer replicaMessage(String service, long generation, ByteBuffer message) {
-        return entry(REPLICA_MESSAGE, message.remaining())
-                .putText(service)
-                .putLong(generation)
+        return entry(REPLICA_MESSAGE, service, generation, message.remaining())
                 .putRaw(message)
                 .buffer();
     }
 
-    static ByteBuffer state(ObjectStateChunk chunk) {
-        ByteWriter out = entry(STATE, chunk.bytes().length);
+    static ByteBuffer votes(String service, long generation, List<Vote> votes) {
+        return entry(VOTES, service, generation, 3 * Long.BYTES * votes.size())
+                .putList(votes, (out, vote) -> vote.writeTo(out))
+                .buffer();
+    }
+
+    static ByteBuffer chunk(String service, long generation, CheckpointChunk chunk) {
+        ByteWriter out = entry(CHUNK, service, generation, chunk.chunk().stored().length);
         chunk.writeTo(out);
         return out.buffer();
+    }
+
+    /** @param sizeBytes the size of a state that was too large; otherwise 0 */
+    static ByteBuffer checkpointFailed(String service, long generation, String reason, long sizeBytes) {
+        return entry(CHECKPOINT_FAILED, service, generation, 0)
+                .putText(Limits.shorten(reason))
+                .putLong(sizeBytes)
+                .buffer();
     }
 
     /** Why a request was not executed, or may not have been; empty if it was. */
@@ -90,6 +136,11 @@ final class EntryCodec {
         return Responses.outcome(outcome) instanceof Outcome.Failure<?> failure
                 ? Optional.of(failure.exception())
                 : Optional.empty();
+    }
+
+    /** Begins an entry that is ignored if the service has been founded again meanwhile. */
+    private static ByteWriter entry(int kind, String service, long generation, int payloadBytes) {
+        return entry(kind, payloadBytes).putText(service).putLong(generation);
     }
 
     private static ByteWriter entry(int kind, int payloadBytes) {

@@ -5,16 +5,18 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.consort.models.encoding.Components;
 import org.consort.models.encoding.JsonTree;
+import org.consort.models.encoding.PlainEncoding;
 import org.consort.service.ServiceSpec;
 import org.consort.spi.Blocking;
 import org.consort.spi.ByteReader;
@@ -34,35 +36,53 @@ final class Invoker {
     /** How long a method may take to complete the future that it has returned. */
     private static final long MAX_MINUTES = 5;
 
-    /** In a request, the services that wait for the call follow the signature, each after this separator. */
-    private static final String SEPARATOR = "\n";
+    /** Maximum number of services that wait for one call. */
+    private static final int CHAIN_LIMIT = 1 << 10;
 
-    /** In a JSON request, this precedes the method. Alone, it asks for the description of the service. */
-    static final String JSON = "?";
+    /**
+     * The result of a call that other replicas execute too.
+     *
+     * @param hash is the same at replicas that agree, even if the type of the result has evolved
+     */
+    record Result(ByteBuffer bytes, long hash) {}
 
     private final String service;
     private final Object object;
     private final boolean isActive;
+    private final boolean isStateful;
     private final Map<Thread, String> active;
     private final ValueEncoding encoding;
-    private final Map<String, ServiceMethod> methods = new TreeMap<>();
+    private final List<ServiceMethod> methods;
+    private final Map<String, ServiceMethod> byName = new HashMap<>();
+    private final Set<Integer> ownComponents;
     private final Map<Thread, RunningCall> byThread;
     private volatile Optional<RunningCall> running = Optional.empty();
+
+    /** The components of the last call, and for each method the selection that follows from them. */
+    private Set<Integer> lastComponents = Set.of();
+
+    private boolean usesAllComponents;
+    private final Map<String, List<Components>> selections = new HashMap<>();
 
     Invoker(
             ServiceSpec<?> spec,
             ValueEncoding encoding,
+            Set<Integer> ownComponents,
             Map<Thread, RunningCall> byThread,
             Map<Thread, String> active) {
         this.active = active;
         this.service = spec.name();
         this.object = spec.object();
         this.isActive = spec.algorithm().equals(ServiceSpec.ACTIVE);
+        this.isStateful = !spec.stateless();
         this.encoding = encoding;
+        this.ownComponents = ownComponents;
+        this.usesAllComponents = ownComponents.isEmpty();
         this.byThread = byThread;
-        for (ServiceMethod method : new ServiceInterface(spec.type()).methods()) {
+        this.methods = List.copyOf(new ServiceInterface(spec.type()).methods());
+        for (ServiceMethod method : methods) {
             method.method().setAccessible(true);
-            methods.put(method.signature(), method);
+            MethodName.of(method, encoding).keys().forEach(key -> byName.put(key, method));
         }
     }
 
@@ -75,9 +95,10 @@ final class Invoker {
      */
     static byte[] request(Invocation invocation, ValueEncoding encoding, List<String> callers) throws IOException {
         BoundedOutput bytes = new BoundedOutput(ServiceCall.MAX_REQUEST_BYTES);
-        String signature = invocation.method().signature();
-        String chain = callers.isEmpty() ? signature : signature + SEPARATOR + String.join(SEPARATOR, callers);
-        new ByteWriter(Integer.BYTES + chain.length()).putText(chain).drainTo(bytes);
+        MethodName.of(invocation.method(), encoding)
+                .writeTo(new ByteWriter())
+                .putList(callers, ByteWriter::putText)
+                .drainTo(bytes);
         List<Type> types = invocation.method().parameterTypes();
         for (int i = 0; i < types.size(); i++) {
             encoding.write(invocation.arguments().get(i), types.get(i), bytes);
@@ -87,75 +108,113 @@ final class Invoker {
 
     /** Encodes a request with JSON arguments. An empty method asks for the description. */
     static byte[] request(String method, Object arguments) {
-        return JsonTree.write(new ByteWriter().putText(JSON + method), arguments)
+        return JsonTree.write(new MethodName(MethodName.JSON + method, "").writeTo(new ByteWriter()), arguments)
                 .toBytes();
     }
 
-    /** The method that a request names, with the prefix of a JSON request. Empty if no object would call any. */
-    static String method(ByteBuffer request) {
-        try {
-            String method = ByteReader.of(request).getText().split(SEPARATOR, 2)[0];
-            return method.equals(JSON) ? "" : method;
-        } catch (MalformedException e) {
-            return "";
-        }
+    /**
+     * Executes a request that no other replica executes. Every exception becomes a result.
+     *
+     * @throws Error if a stateful object has thrown it, and so may be in any state
+     */
+    ByteBuffer invoke(ByteBuffer request) {
+        return invoke(request, method -> Optional.empty()).bytes();
     }
 
-    /** Executes a request. Every error becomes a result. */
-    ByteBuffer invoke(ByteBuffer request) {
+    /** Like {@link #invoke(ByteBuffer)}, for a call that all replicas execute. */
+    Result execute(ServiceOperation call) {
+        if (call.components() != lastComponents) {
+            lastComponents = call.components();
+            usesAllComponents = lastComponents.containsAll(ownComponents);
+            selections.clear();
+        }
+        return invoke(call.asCall().request(), this::selection);
+    }
+
+    /** The parts of the arguments and of the result that all replicas know; empty if they know all parts. */
+    private Optional<List<Components>> selection(ServiceMethod method) {
+        return usesAllComponents
+                ? Optional.empty()
+                : Optional.of(selections.computeIfAbsent(
+                        method.signature(), signature -> OfferedMethods.select(method, lastComponents::contains)));
+    }
+
+    private Result invoke(ByteBuffer request, Function<ServiceMethod, Optional<List<Components>>> selector) {
         ByteReader in = ByteReader.of(request);
-        @Nullable ServiceMethod method;
+        ServiceMethod method;
         @Nullable Object[] arguments;
         List<String> chain = new ArrayList<>();
         try {
-            Collections.addAll(chain, in.getText().split(SEPARATOR, -1));
-            String signature = chain.remove(0);
-            if (signature.startsWith(JSON)) {
-                return invokeJson(signature.substring(JSON.length()), JsonTree.read(in));
+            MethodName name = MethodName.read(in);
+            if (name.isJson()) {
+                return invokeJson(name.toString(), JsonTree.read(in), selector);
             }
-            method = methods.get(signature);
+            method = name.in(byName).orElse(null);
             if (method == null) {
-                return ResultCodec.refused("the service has no method " + signature);
+                return result(ResultCodec.refused("the service has no method " + name));
             }
-            arguments = arguments(method, ByteBuffer.wrap(in.getRaw(in.remaining())));
+            chain.addAll(in.getList(CHAIN_LIMIT, ByteReader::getText));
+            arguments = arguments(method, ByteBuffer.wrap(in.getRaw(in.remaining())), selector.apply(method));
         } catch (MalformedException | IllegalArgumentException e) {
-            return ResultCodec.refused("the service can't decode the request: " + e.getMessage());
+            return result(ResultCodec.refused("the service can't decode the request: " + e.getMessage()));
         }
         chain.add(service);
-        ServiceMethod called = method;
-        return call(
-                method,
-                arguments,
-                new RunningCall(method, chain),
-                result -> ResultCodec.value(called, out -> encoding.write(result, called.resultType(), out)));
+        return call(method, arguments, new RunningCall(method, chain), value -> {
+            ByteBuffer bytes = ResultCodec.value(method, out -> encoding.write(value, method.resultType(), out));
+            Optional<List<Components>> selected = selector.apply(method);
+            return selected.isEmpty() ? result(bytes) : new Result(bytes, hash(method, value, selected));
+        });
     }
 
-    private ByteBuffer invokeJson(String name, Object json) {
-        JsonMethods all = new JsonMethods(methods.values());
+    private Result invokeJson(String name, Object json, Function<ServiceMethod, Optional<List<Components>>> selector) {
+        JsonMethods all = new JsonMethods(methods);
         try {
             if (name.isEmpty()) {
-                return ResultCodec.description(all.describe());
+                return result(ResultCodec.description(all.describe()));
             }
             ServiceMethod method = all.find(name, json).orElse(null);
             if (method == null) {
-                return ResultCodec.noMethod(
-                        "service '" + service + "' has no method '" + name + "', only " + all.names());
+                return result(ResultCodec.noMethod(
+                        "service '" + service + "' has no method '" + name + "', only " + all.names()));
             }
             return call(
                     method,
                     JsonMethods.arguments(method, json),
                     new RunningCall(method, List.of(service)),
-                    result -> ResultCodec.value(method, out -> JsonMethods.writeResult(method, result, out)));
+                    value -> new Result(
+                            ResultCodec.value(method, out -> JsonMethods.writeResult(method, value, out)),
+                            hash(method, value, selector.apply(method))));
         } catch (IllegalArgumentException e) {
-            return ResultCodec.invalid(String.valueOf(e.getMessage()));
+            return result(ResultCodec.invalid(String.valueOf(e.getMessage())));
         }
     }
 
-    private @Nullable Object[] arguments(ServiceMethod method, ByteBuffer in) {
+    private static Result result(ByteBuffer bytes) {
+        return new Result(bytes, ResultCodec.hash(bytes));
+    }
+
+    /** The hash that the result would have if its type had only the selected components. */
+    private long hash(ServiceMethod method, @Nullable Object value, Optional<List<Components>> selected) {
+        return ResultCodec.hash(ResultCodec.value(method, out -> {
+            if (selected.isPresent() && encoding instanceof PlainEncoding plain) {
+                plain.write(
+                        value,
+                        method.resultType(),
+                        out,
+                        selected.get().get(method.parameterTypes().size()));
+            } else {
+                encoding.write(value, method.resultType(), out);
+            }
+        }));
+    }
+
+    private @Nullable Object[] arguments(ServiceMethod method, ByteBuffer in, Optional<List<Components>> selected) {
         List<Type> types = method.parameterTypes();
         @Nullable Object[] arguments = new Object[types.size()];
         for (int i = 0; i < arguments.length; i++) {
-            arguments[i] = encoding.read(in, types.get(i));
+            arguments[i] = selected.isPresent() && encoding instanceof PlainEncoding plain
+                    ? plain.read(in, types.get(i), selected.get().get(i))
+                    : encoding.read(in, types.get(i));
         }
         return arguments;
     }
@@ -165,11 +224,17 @@ final class Invoker {
         return running;
     }
 
-    private ByteBuffer call(
+    /** Whether the current thread is executing a call of this object. */
+    boolean isRunningOnThisThread() {
+        return running.filter(call -> call == byThread.get(Thread.currentThread()))
+                .isPresent();
+    }
+
+    private Result call(
             ServiceMethod method,
             @Nullable Object[] arguments,
             RunningCall call,
-            Function<@Nullable Object, ByteBuffer> encode) {
+            Function<@Nullable Object, Result> encode) {
         @Nullable RunningCall outer = byThread.put(Thread.currentThread(), call);
         running = Optional.of(call);
         if (isActive) {
@@ -183,15 +248,18 @@ final class Invoker {
                             ? Blocking.get(Futures.of(value, method), MAX_MINUTES, TimeUnit.MINUTES)
                             : value);
         } catch (InvocationTargetException | ExecutionException e) {
-            return ResultCodec.thrown(e.getCause() == null ? e : e.getCause());
+            if (isStateful && e.getCause() instanceof Error error) {
+                throw error;
+            }
+            return result(ResultCodec.thrown(e.getCause() == null ? e : e.getCause()));
         } catch (TimeoutException e) {
-            return ResultCodec.thrown(new TimeoutException("the future that " + method.signature()
-                    + " returned did not complete within " + MAX_MINUTES + " minutes"));
+            return result(ResultCodec.thrown(new TimeoutException("the future that " + method.signature()
+                    + " returned did not complete within " + MAX_MINUTES + " minutes")));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return ResultCodec.thrown(e);
+            return result(ResultCodec.thrown(e));
         } catch (ReflectiveOperationException | RuntimeException e) {
-            return ResultCodec.thrown(e);
+            return result(ResultCodec.thrown(e));
         } finally {
             active.remove(Thread.currentThread());
             running = Optional.empty();

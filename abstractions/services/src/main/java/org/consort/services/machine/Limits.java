@@ -1,6 +1,6 @@
 package org.consort.services.machine;
 
-import org.consort.service.Replicated;
+import java.nio.charset.StandardCharsets;
 import org.consort.spi.replication.ServiceCall;
 
 /** Limits that must be the same at every member. */
@@ -12,41 +12,26 @@ final class Limits {
     /** Maximum length of any name, in bytes. */
     static final int NAME_BYTES = 1 << 10;
 
+    /** Maximum length of the reason for a failure, in characters. */
+    static final int REASON_CHARS = 1000;
+
     /** Maximum number of interfaces of a service. */
     static final int INTERFACES = 16;
 
     /** Maximum number of members that replicate a service. */
     static final int REPLICAS = 1 << 12;
 
-    /** Maximum size of a service's state. */
-    static final int STATE_BYTES = Replicated.MAX_STATE_BYTES;
+    /** Maximum number of components, constants and subtypes in the arguments and results of a service. */
+    static final int COMPONENTS = 1 << 16;
 
-    /**
-     * Maximum number of operations since the last checkpoint. A member that exceeds it drops the state and fetches it
-     * again.
-     */
-    static final int OPERATIONS = 1 << 15;
-
-    /** The same limit in bytes, without the checkpoint. */
-    static final int OPERATION_BYTES = 48 << 20;
-
-    /**
-     * Maximum number of operations in a saved state. After a restart, a member can have more than {@link #OPERATIONS}
-     * from its log.
-     */
-    static final int SAVED_OPERATIONS = 1 << 24;
+    /** Maximum number of calls whose result the replicas have not agreed on yet. */
+    static final int UNCONFIRMED_CALLS = 1 << 12;
 
     /** The same limit in bytes. */
-    static final long SAVED_OPERATION_BYTES = 1L << 30;
+    static final int UNCONFIRMED_BYTES = 16 << 20;
 
-    /** Number of operations since the last checkpoint after which the next one is taken. */
-    static final int CHECKPOINT_OPERATIONS = 1 << 12;
-
-    /** The same threshold in bytes; or the size of the last checkpoint, if that is larger. */
-    static final int CHECKPOINT_BYTES = 1 << 20;
-
-    /** Maximum size of a chunk of a state that is being fetched. Each chunk is one log entry. */
-    static final int CHUNK_BYTES = 1 << 17;
+    /** Maximum size of a chunk of a checkpoint. Each chunk is one log entry, which the host need not split. */
+    static final int CHUNK_BYTES = 120 << 10;
 
     /** Maximum size of a replication algorithm's state. */
     static final int REPLICATION_BYTES = 64 << 20;
@@ -55,4 +40,11 @@ final class Limits {
     static final int RESULT_BYTES = 2 * ServiceCall.MAX_RESULT_BYTES;
 
     private Limits() {}
+
+    /** Shortens the reason for a failure, so that it fits into an entry. */
+    static String shorten(String reason) {
+        String text = reason.length() > REASON_CHARS ? reason.substring(0, REASON_CHARS) + " ..." : reason;
+        // This replaces unpaired surrogates, which an entry can't contain.
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+    }
 }

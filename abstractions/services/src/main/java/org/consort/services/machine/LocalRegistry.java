@@ -34,11 +34,9 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     private final Map<String, ValueEncoding> encodings = new ConcurrentHashMap<>();
     private final Map<String, ReplicationAlgorithm> algorithms;
     private final Map<Thread, String> active;
-    private final ValueEncoding plain = new PlainEncoding();
+    private final ValueEncoding plain = PlainEncoding.evolving(Optional.empty());
     private final List<Consumer<Map<String, ServiceInfo>>> listeners = new CopyOnWriteArrayList<>();
     private final Map<Thread, RunningCall> running = new ConcurrentHashMap<>();
-    /** The states that earlier incarnations had, until the node has joined again. Its sponsor may not have them. */
-    private final Map<String, ReplicatedService> retained = new ConcurrentHashMap<>();
     /** The fields of the {@link ObjectProgress} of each service's last object. */
     private volatile Map<String, Map<String, Object>> kept = new ConcurrentHashMap<>();
 
@@ -58,25 +56,6 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     @SuppressWarnings("unchecked")
     void attach(Map<String, Object> shared) {
         kept = (Map<String, Map<String, Object>>) shared.computeIfAbsent("objects", key -> kept);
-    }
-
-    @Override
-    protected void replaced(ServicesStateMachine machine) {
-        for (String name : machine.list().keySet()) {
-            // A replay that has not finished has an older state.
-            machine.service(name)
-                    .filter(service -> service.state().isCurrent())
-                    .ifPresent(service -> retained.merge(
-                            name,
-                            service,
-                            (old, next) -> isVisible(machine) || next.calls() > old.calls() ? next : old));
-        }
-    }
-
-    /** Offers the retained states to the state machine of the incarnation that has joined. Group's thread. */
-    void handOver(ServicesStateMachine machine) {
-        retained.forEach((name, previous) -> machine.service(name).ifPresent(service -> service.inherit(previous)));
-        retained.clear();
     }
 
     ValueEncoding plain() {
@@ -129,8 +108,8 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         spec.encoding().ifPresent(own -> encodings.put(own.name(), own));
         notifyMachine(spec.name());
         return () -> {
-            if (present.latest() == object && registered.remove(spec.name(), present)) {
-                present.close();
+            if (present.latest() == object && present.close()) {
+                registered.remove(spec.name(), present);
                 kept.values().removeIf(ObjectProgress::isStale);
                 notifyMachine(spec.name());
             }

@@ -5,170 +5,279 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.consort.service.Incremental;
 import org.consort.service.Replicated;
+import org.consort.service.Services;
+import org.consort.services.machine.CheckpointOutput.SavedState;
+import org.consort.spi.Blocking;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.SpeculativeResult;
 import org.consort.spi.replication.StateChange;
 
 /**
- * Applies the operations of a {@link ServiceState} to an object, one after the other on worker threads, and reports the
- * results to the {@link ReplicatedService} on the group's thread. After {@link #end}, operations that have not started
- * are skipped.
+ * Calls a user's object: loads checkpoints, applies operations, answers reads and saves the state. It does so one step
+ * after the other on worker threads, and reports to its {@link Listener} on the group's thread, in the same order.
+ * After {@link #end} or a failure, the steps that have not started are skipped.
  */
 final class ObjectExecutor {
 
     private static final int RESULTS_BYTES = 4 << 20;
+
+    /** How long closing a registration waits for the call that the object is executing. */
+    private static final long WITHDRAWAL_NANOS = Services.DEFAULT_TIMEOUT.toNanos();
+
+    /** Receives the outcomes of steps. Group's thread. */
+    interface Listener {
+
+        /** The object has the state that the service had when the executor began. */
+        void caughtUp();
+
+        /** The object has executed a call, now or before the executor began. The last two may be forgotten by now. */
+        void executed(ServiceOperation call, Optional<ByteBuffer> result, Optional<Vote> vote);
+
+        void applied(ServiceOperation change);
+
+        void attempted(SpeculativeResult attempt);
+
+        /** The object has executed these calls, but their changes can't go to the log. */
+        void attemptFailed(List<ServiceCall> calls, Throwable cause);
+
+        /** The object's state is unknown, and the executor has stopped. */
+        void failed(String what, Throwable cause);
+    }
 
     /** A task on the object's executor. */
     private interface Step {
         void run() throws IOException;
     }
 
-    /** A state to load. It can be skipped if the next state arrives before any operation needs this one. */
-    private static final class Load {
-        volatile boolean superseded;
-    }
+    /**
+     * The state that an object has saved after the call with this index, or the exception that it has thrown instead.
+     */
+    record Saved(long through, Optional<SavedState> state, Optional<Throwable> failure) {}
 
     private final RegisteredObject registered;
     private final ExecutedCalls executed;
     private final StateMachineContext context;
-    private final ReplicatedService service;
-    private Optional<Load> skippable = Optional.empty();
-    private byte[] lastWhole = new byte[0];
-    private volatile boolean over;
+    private final Listener listener;
 
-    ObjectExecutor(RegisteredObject registered, StateMachineContext context, ReplicatedService service) {
+    /** Set to skip the last load, if the next whole state arrives before any other step needs the last one. */
+    private Optional<AtomicBoolean> skippableLoad = Optional.empty();
+
+    private byte[] lastWhole = new byte[0];
+    private volatile boolean hasFailed;
+    private volatile boolean over;
+    private volatile boolean isRunning;
+    private final CompletableFuture<Boolean> idleAfterClose = new CompletableFuture<>();
+
+    ObjectExecutor(RegisteredObject registered, StateMachineContext context, Listener listener) {
         this.registered = registered;
         this.executed = registered.executed();
         this.context = context;
-        this.service = service;
+        this.listener = listener;
     }
 
-    RegisteredObject registered() {
-        return registered;
-    }
-
-    /** Stops the executor. Group's thread. */
+    /** Stops the executor, and its reports. Group's thread. */
     void end() {
         over = true;
     }
 
     /**
-     * Loads a checkpoint, unless the object is at one of the operations that follow it. It then skips them up to that
-     * one.
+     * Loads a checkpoint and applies the operations that follow it. An object that is at one of these positions
+     * continues from there.
+     *
+     * @param acceptsMismatches whether results that differ from the confirmed results count as the same
      */
-    void begin(Optional<byte[]> checkpoint, List<ServiceOperation> operations) {
-        post(() -> {
-            if (registered.diverged().getAndSet(false) || operations.stream().noneMatch(executed::endWith)) {
-                executed.clear();
+    void begin(Checkpoint checkpoint, List<ServiceOperation> operations, boolean acceptsMismatches) {
+        post("load the state", () -> {
+            if (registered.diverged().getAndSet(false) || !executed.isAt(checkpoint, operations)) {
+                load(checkpoint);
             }
         });
-        checkpoint.ifPresent(state -> load(state, () -> !executed.isEmpty()));
-        operations.forEach(this::perform);
+        post("catch up", () -> {
+            for (Iterator<ServiceOperation> all = operations.iterator(); all.hasNext() && !isStopped(); ) {
+                apply(all.next(), acceptsMismatches);
+            }
+            if (!isStopped()) {
+                report(listener::caughtUp);
+            }
+        });
     }
 
-    private void load(byte[] state, BooleanSupplier isPast) {
-        skippable.ifPresent(last -> last.superseded = true);
-        Load load = new Load();
-        post(() -> {
-            if (!load.superseded && !isPast.getAsBoolean() && registered.object() instanceof Replicated replicated) {
-                executed.clear();
-                replicated.load(new ByteArrayInputStream(state));
-                lastWhole = state;
-            }
-        });
-        skippable = Optional.of(load);
+    private void load(Checkpoint checkpoint) throws IOException {
+        executed.clear();
+        if (registered.isStateful()) {
+            ((Replicated) registered.object()).load(checkpoint.open());
+        }
+        executed.startAt(checkpoint);
+        lastWhole = new byte[0];
     }
 
     void perform(ServiceOperation operation) {
-        if (operation.call()) {
-            execute(operation);
-        } else if (operation.whole()) {
-            load(operation.bytes(), () -> false);
-        } else {
-            apply(operation);
+        post(operation.isCall() ? "execute a call" : "apply a change", () -> apply(operation, false));
+    }
+
+    /** Applies a change that contains the whole state. */
+    void replace(ServiceOperation change, Checkpoint whole) {
+        skippableLoad.ifPresent(isSuperseded -> isSuperseded.set(true));
+        AtomicBoolean isSuperseded = new AtomicBoolean();
+        post("load the state", () -> {
+            if (!isSuperseded.get()) {
+                load(whole);
+                lastWhole = change.bytes();
+            }
+            report(() -> listener.applied(change));
+        });
+        skippableLoad = Optional.of(isSuperseded);
+    }
+
+    private void apply(ServiceOperation operation, boolean acceptsMismatch) throws IOException {
+        if (operation.isCall()) {
+            execute(operation, acceptsMismatch);
+            return;
+        } else if (!(registered.object() instanceof Incremental incremental)) {
+            throw new IOException(
+                    "it does not implement " + Incremental.class.getName() + ", but an object of another member does");
+        } else if (!executed.include(operation)) {
+            executed.clear();
+            incremental.apply(new ByteArrayInputStream(operation.bytes()));
         }
+        report(() -> listener.applied(operation));
     }
 
-    private void execute(ServiceOperation operation) {
-        ServiceCall call = operation.asCall();
-        post(() -> {
-            if (!executed.include(operation)) {
-                executed.add(operation, registered.invoker().invoke(call.request()));
-            }
-            Optional<ByteBuffer> result = executed.result(operation);
-            runOnGroupThread(() -> service.executed(call, result));
-        });
-    }
-
-    private void apply(ServiceOperation operation) {
-        post(() -> {
-            if (!(registered.object() instanceof Incremental incremental)) {
-                throw new IOException("it does not implement " + Incremental.class.getName()
-                        + ", but an object of another member does");
-            }
-            if (!executed.include(operation)) {
-                executed.clear();
-                incremental.apply(new ByteArrayInputStream(operation.bytes()));
-            }
-        });
+    private void execute(ServiceOperation call, boolean acceptsMismatch) {
+        if (!executed.include(call)) {
+            // The call before may have left its thread interrupted.
+            Thread.interrupted();
+            Invoker.Result result = registered.invoker().execute(call);
+            long digest = acceptsMismatch && call.isConfirmed() ? call.digest() : executed.digestWith(result.hash());
+            executed.add(call, result.bytes(), digest);
+        }
+        Optional<ByteBuffer> result = executed.result(call);
+        Optional<Vote> vote = executed.vote(call);
+        if (vote.isPresent() && call.contradicts(vote.get().digest())) {
+            // The listener would notice that too, but only after later calls have had their effects.
+            throw new ResultMismatchException(call, result);
+        }
+        report(() -> listener.executed(call, result, vote));
     }
 
     void attempt(List<ServiceCall> calls) {
-        post(() -> {
+        post("execute a call", () -> {
             executed.clear();
             List<ByteBuffer> results = new ArrayList<>();
-            int bytes = 0;
-            for (ServiceCall call : calls) {
-                ByteBuffer result = registered.invoker().invoke(call.request());
-                results.add(result);
-                bytes += result.remaining();
-                if (bytes > RESULTS_BYTES) {
-                    break;
+            for (int bytes = 0; results.size() < calls.size() && bytes <= RESULTS_BYTES; ) {
+                ServiceCall call = calls.get(results.size());
+                try {
+                    results.add(registered.invoker().invoke(call.request()));
+                } catch (Error e) {
+                    abortAttempt(List.of(call), e);
+                    return;
                 }
+                bytes += results.get(results.size() - 1).remaining();
             }
-            SpeculativeResult attempt = new SpeculativeResult(calls.subList(0, results.size()), results, change());
-            runOnGroupThread(() -> service.attempted(this, attempt));
+            List<ServiceCall> done = calls.subList(0, results.size());
+            try {
+                SpeculativeResult attempt = new SpeculativeResult(done, results, change());
+                report(() -> listener.attempted(attempt));
+            } catch (IOException | RuntimeException | Error e) {
+                abortAttempt(done, e);
+            }
         });
     }
 
+    private void abortAttempt(List<ServiceCall> calls, Throwable cause) {
+        hasFailed = true;
+        report(() -> listener.attemptFailed(calls, cause));
+    }
+
     private StateChange change() throws IOException {
+        if (!registered.isStateful()) {
+            return StateChange.NONE;
+        }
         BoundedOutput out = new BoundedOutput(StateChange.MAX_BYTES);
         if (registered.object() instanceof Incremental incremental) {
             incremental.takeChanges(out);
             return new StateChange(false, ByteBuffer.wrap(out.toByteArray()));
-        } else if (registered.object() instanceof Replicated replicated) {
-            replicated.save(out);
-            byte[] whole = out.toByteArray();
-            boolean same = Arrays.equals(whole, lastWhole);
-            lastWhole = whole;
-            return same ? StateChange.NONE : new StateChange(true, ByteBuffer.wrap(whole));
         }
-        return StateChange.NONE;
+        ((Replicated) registered.object()).save(out);
+        byte[] whole = out.toByteArray();
+        boolean same = Arrays.equals(whole, lastWhole);
+        lastWhole = whole;
+        return same ? StateChange.NONE : new StateChange(true, ByteBuffer.wrap(whole));
     }
 
-    /** Takes a checkpoint after all operations that were submitted before. */
-    void capture(long through) {
-        post(() -> {
-            byte[] state = save(registered);
-            runOnGroupThread(() -> service.captured(this, through, state));
+    /** Executes a read-only call after all steps that were posted before. */
+    void read(byte[] request, Consumer<ByteBuffer> then) {
+        post("execute a read-only call", () -> {
+            try {
+                ByteBuffer result = registered.invoker().invoke(ByteBuffer.wrap(request));
+                report(() -> then.accept(result));
+            } catch (Error e) {
+                // Without a result, the call would go through the log, and might fail all other replicas too.
+                report(() -> then.accept(ResultCodec.thrown(e)));
+                throw e;
+            }
         });
     }
 
-    static byte[] save(RegisteredObject registered) throws IOException {
-        BoundedOutput out = new BoundedOutput(Limits.STATE_BYTES);
-        if (registered.object() instanceof Replicated replicated) {
-            replicated.save(out);
-        }
-        return out.toByteArray();
+    /**
+     * Saves the state after all steps that were posted before.
+     *
+     * @param mayBeTooLarge whether to measure the state first, so that a checkpoint that fails takes no memory
+     */
+    void save(long limitBytes, boolean mayBeTooLarge, Consumer<Saved> then) {
+        post("save the state", () -> {
+            Saved saved = save(limitBytes, mayBeTooLarge);
+            report(() -> then.accept(saved));
+        });
     }
 
-    private void runOnGroupThread(Runnable event) {
+    private Saved save(long limitBytes, boolean mayBeTooLarge) {
+        try {
+            if (mayBeTooLarge) {
+                saveTo(new CheckpointOutput(limitBytes, false));
+            }
+            SavedState state = saveTo(new CheckpointOutput(limitBytes, true));
+            return new Saved(executed.index(), Optional.of(state), Optional.empty());
+        } catch (IOException | RuntimeException | Error e) {
+            // Saving changes nothing, so the object can go on serving.
+            return new Saved(executed.index(), Optional.empty(), Optional.of(e));
+        }
+    }
+
+    private SavedState saveTo(CheckpointOutput out) throws IOException {
+        ((Replicated) registered.object()).save(out);
+        return out.finish();
+    }
+
+    /**
+     * Saves the state of an object whose registration is being closed, on the closing thread. Afterwards the user may
+     * change or destroy the object.
+     *
+     * @return empty if the object has executed no call after this index, or is still executing a call
+     */
+    Optional<Saved> saveAtClose(long checkpointIndex, long limitBytes) {
+        boolean isIdle = !isRunning
+                || !registered.invoker().isRunningOnThisThread()
+                        && Blocking.awaitUninterruptibly(idleAfterClose, WITHDRAWAL_NANOS);
+        return isIdle && !over && !hasFailed && executed.index() > checkpointIndex
+                ? Optional.of(save(limitBytes, false))
+                : Optional.empty();
+    }
+
+    private boolean isStopped() {
+        return over || hasFailed || registered.isClosed();
+    }
+
+    private void report(Runnable event) {
         context.execute(() -> {
             if (!over) {
                 event.run();
@@ -176,23 +285,28 @@ final class ObjectExecutor {
         });
     }
 
-    private void post(Step step) {
-        skippable = Optional.empty();
-        registered.executor().post(() -> guard(step), context::work);
-        service.busy(registered);
+    private void post(String what, Step step) {
+        skippableLoad = Optional.empty();
+        registered.executor().post(() -> guard(what, step), context::work);
     }
 
-    private void guard(Step step) {
-        if (over) {
-            return;
-        }
+    private void guard(String what, Step step) {
+        // In this order, either this step sees that the registration is closed, or the closing thread sees this step.
+        isRunning = true;
         try {
-            step.run();
+            if (!isStopped()) {
+                step.run();
+            }
         } catch (IOException | RuntimeException | Error e) {
             // The step may have changed the object without recording it.
+            hasFailed = true;
             executed.clear();
-            String why = "its object failed in a method that must not fail: " + e;
-            runOnGroupThread(() -> service.failed(this, why));
+            report(() -> listener.failed(what, e));
+        } finally {
+            isRunning = false;
+            if (registered.isClosed()) {
+                idleAfterClose.complete(true);
+            }
         }
     }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.spi.replication.ValueEncoding;
@@ -16,13 +17,16 @@ import org.consort.spi.replication.ValueEncoding;
  */
 final class RegisteredObject {
 
-    private static final int AWAITING_CALLS = 1 << 10;
+    private static final int AWAITING_CALLS = Limits.UNCONFIRMED_CALLS;
     private static final String SERVICE_ID = "endpoint.service.id";
     private static final String OPEN = "open";
     private static final String CLOSED = "closed";
 
+    /** Why an object does not serve, as a message for operators. */
+    record Failure(String reason, Throwable cause) {}
+
     private final ServiceSpec<?> spec;
-    private final ValueEncoding encoding;
+    private final ServiceDescriptor descriptor;
     private final Invoker invoker;
     private final SequentialExecutor executor;
     private final SequentialExecutor calls = new SequentialExecutor();
@@ -31,9 +35,12 @@ final class RegisteredObject {
     private final AtomicReference<Object> registration;
     private volatile CompletableFuture<ServiceInfo> live = new CompletableFuture<>();
     private final ServiceProperties properties;
-    private final Map<String, Integer> methods;
+    private final OfferedMethods methods;
     private volatile Optional<RegisteredObject> replacement = Optional.empty();
-    private volatile String why = "";
+    private volatile Optional<Failure> failure = Optional.empty();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private volatile Supplier<Optional<ObjectExecutor.Saved>> saveAtClose = Optional::empty;
+    private volatile Optional<ObjectExecutor.Saved> lastSave = Optional.empty();
 
     RegisteredObject(
             ServiceSpec<?> spec,
@@ -42,12 +49,15 @@ final class RegisteredObject {
             Map<Thread, String> active,
             ObjectProgress progress) {
         this.spec = spec;
-        this.encoding = encoding;
+        this.descriptor = new ServiceDescriptor(
+                spec.name(),
+                spec.algorithm(),
+                encoding.name(),
+                !spec.stateless(),
+                List.of(spec.type().getName()));
         this.properties = ServiceProperties.of(spec.properties());
-        this.invoker = new Invoker(spec, encoding, running, active);
-        this.methods = !spec.stateless() && spec.algorithm().equals(ServiceSpec.ACTIVE)
-                ? MethodVersions.of(spec.type(), encoding)
-                : Map.of();
+        this.methods = OfferedMethods.of(spec, encoding);
+        this.invoker = new Invoker(spec, encoding, methods.components(), running, active);
         this.executor = new SequentialExecutor(progress);
         this.executed = new ExecutedCalls(progress);
         this.diverged = progress.field("diverged", new AtomicBoolean());
@@ -59,12 +69,35 @@ final class RegisteredObject {
     }
 
     /**
-     * The user may change the object from now on. That is not so for an exported OSGi service that returns with the
-     * same ID.
+     * Stops the object, and saves its last checkpoint if it needs one. The user may change the object from then on.
+     * That is not so for an exported OSGi service that returns with the same ID.
+     *
+     * @return false if it was closed already
      */
-    void close() {
+    boolean close() {
+        if (isClosed.getAndSet(true)) {
+            return false;
+        }
+        lastSave = saveAtClose.get();
         registration.updateAndGet(id -> id.equals(OPEN) ? CLOSED : id);
         live.completeExceptionally(new IllegalStateException("its registration was closed"));
+        return true;
+    }
+
+    boolean isClosed() {
+        return isClosed.get();
+    }
+
+    /** Sets how {@link #close} saves the last checkpoint. */
+    void onClose(Supplier<Optional<ObjectExecutor.Saved>> save) {
+        saveAtClose = save;
+    }
+
+    /** Removes and returns what {@link #close} has saved. */
+    Optional<ObjectExecutor.Saved> takeLastSave() {
+        Optional<ObjectExecutor.Saved> taken = lastSave;
+        lastSave = Optional.empty();
+        return taken;
     }
 
     String name() {
@@ -86,12 +119,24 @@ final class RegisteredObject {
 
     /** Takes over the properties of another registration. Returns false if that differs in anything else. */
     boolean replace(RegisteredObject next) {
-        boolean same = next.object() == object() && next.descriptor().equals(descriptor());
+        boolean same =
+                !isClosed() && next.object() == object() && next.descriptor().equals(descriptor());
         replacement = same ? Optional.of(next) : replacement;
         return same;
     }
 
-    Map<String, Integer> methods() {
+    boolean isStateful() {
+        return descriptor.stateful();
+    }
+
+    /** Whether the object can continue from where it is, without loading the checkpoint. Only a hint. */
+    boolean isAt(ServiceState state) {
+        return !diverged.get()
+                && executed.index() >= state.forkIndex()
+                && executed.isAt(state.checkpoint(), state.operations());
+    }
+
+    OfferedMethods methods() {
         return methods;
     }
 
@@ -99,10 +144,7 @@ final class RegisteredObject {
         return executed;
     }
 
-    /**
-     * Set if the member is ejected for this object's results, or the user registers it again. The object must then load
-     * the group's state.
-     */
+    /** Set if the object must load the group's state, because it has failed or the user has registered it again. */
     AtomicBoolean diverged() {
         return diverged;
     }
@@ -123,11 +165,19 @@ final class RegisteredObject {
         return live;
     }
 
-    /** The service has a state again, so users can wait for the object again. Group's thread. */
+    /** The object starts again after a failure, so users can wait for it again. Group's thread. */
     void expectLive() {
-        if (why.isEmpty() && live.isCompletedExceptionally()) {
+        if (live.isCompletedExceptionally()) {
             live = new CompletableFuture<>();
         }
+        if (isClosed()) {
+            live.completeExceptionally(new IllegalStateException("its registration was closed"));
+        }
+    }
+
+    /** The object serves. Group's thread. */
+    void serve(ServiceInfo info) {
+        live.complete(info);
     }
 
     /** Whether calls wait for the object. Later ones must not overtake them. */
@@ -149,28 +199,33 @@ final class RegisteredObject {
         return true;
     }
 
-    /** Why the object can't serve; empty if it can. */
-    String why() {
-        return why;
+    /** The last failure of the object, until the object serves again. */
+    Optional<Failure> failure() {
+        return failure;
     }
 
     /** Why the object can't serve, or which call stalls it; empty if all is well. */
     String status() {
-        return why.isEmpty() ? invoker.running().map(RunningCall::why).orElse("") : why;
+        return failure.map(Failure::reason)
+                .or(() -> invoker.running().map(RunningCall::why))
+                .orElse("");
     }
 
-    /** The object has failed, or the group has refused it. It must be registered again. */
-    void refuse(String reason) {
-        why = reason;
+    /** The object has failed, or the group has refused it. Group's thread. */
+    void fail(Failure why) {
+        failure = Optional.of(why);
+        diverged.set(true);
+        Exception thrown = new IllegalStateException("service '" + name() + "': " + why.reason(), why.cause());
+        if (!live.completeExceptionally(thrown)) {
+            live = CompletableFuture.failedFuture(thrown);
+        }
+    }
+
+    void clearFailure() {
+        failure = Optional.empty();
     }
 
     ServiceDescriptor descriptor() {
-        return new ServiceDescriptor(
-                spec.name(),
-                spec.algorithm(),
-                encoding.name(),
-                !spec.stateless(),
-                spec.onMismatch() == ServiceSpec.MismatchPolicy.EJECT,
-                List.of(spec.type().getName()));
+        return descriptor;
     }
 }

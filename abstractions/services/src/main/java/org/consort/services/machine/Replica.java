@@ -1,6 +1,5 @@
 package org.consort.services.machine;
 
-import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.service.ServiceInfo.Role;
 import org.consort.spi.ByteReader;
@@ -9,28 +8,25 @@ import org.consort.spi.ByteWriter;
 /**
  * The part that a member has in a service. It belongs to the replicated state.
  *
- * @param since index of the entry that gave it this role; for a member that fetches the state, it identifies the fetch
- * @param donor the member that sends the state, if this one fetches it
- * @param chunks how many chunks of the state are in the log
- * @param properties those of its object
+ * @param since index of the entry that gave it this role
+ * @param awaitsCheckpoint whether its object must not load the state before there is a newer checkpoint than the role
+ * @param properties the properties of its object
+ * @param methods the interface of its object
  */
 record Replica(
-        MemberId member, Role role, long since, Optional<MemberId> donor, int chunks, ServiceProperties properties) {
+        MemberId member,
+        Role role,
+        long since,
+        boolean awaitsCheckpoint,
+        ServiceProperties properties,
+        OfferedMethods methods) {
 
-    static Replica dormant(MemberId member, long since) {
-        return new Replica(member, Role.DORMANT, since, Optional.empty(), 0, ServiceProperties.NONE);
+    Replica withRole(Role next, long index) {
+        return new Replica(member, next, index, false, properties, methods);
     }
 
-    static Replica live(MemberId member, long since, ServiceProperties properties) {
-        return new Replica(member, Role.READY, since, Optional.empty(), 0, properties);
-    }
-
-    static Replica fetching(MemberId member, MemberId donor, long since, ServiceProperties properties) {
-        return new Replica(member, Role.FETCHING, since, Optional.of(donor), 0, properties);
-    }
-
-    Replica further() {
-        return new Replica(member, role, since, donor, chunks + 1, properties);
+    Replica withProperties(ServiceProperties next) {
+        return new Replica(member, role, since, awaitsCheckpoint, next, methods);
     }
 
     boolean is(Role wanted) {
@@ -38,28 +34,17 @@ record Replica(
     }
 
     void writeTo(ByteWriter out) {
-        out.putId(member);
-        out.putByte(role.ordinal());
-        out.putLong(since);
-        out.putFlag(donor.isPresent());
-        if (donor.isPresent()) {
-            out.putId(donor.get());
-        }
-        out.putInt(chunks);
-        out.putBytes(properties.bytes());
+        out.putId(member).putByte(role.ordinal()).putLong(since).putFlag(awaitsCheckpoint);
+        methods.writeTo(out.putBytes(properties.bytes()));
     }
 
     static Replica read(ByteReader in) {
-        MemberId member = in.getId();
-        Role role = in.getEnum(Role.values());
-        long since = in.getLong();
-        Optional<MemberId> donor = in.getFlag() ? Optional.of(in.getId()) : Optional.empty();
         return new Replica(
-                member,
-                role,
-                since,
-                donor,
-                in.getInt(),
-                ServiceProperties.read(in.getBytes(ServiceProperties.MAX_BYTES)));
+                in.getId(),
+                in.getEnum(Role.values()),
+                in.getLong(),
+                in.getFlag(),
+                ServiceProperties.read(in.getBytes(ServiceProperties.MAX_BYTES)),
+                OfferedMethods.read(in));
     }
 }

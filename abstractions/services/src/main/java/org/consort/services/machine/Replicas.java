@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.consort.MemberId;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
 
-/** The members that replicate a service. A part of the replicated state. */
+/** The members that have an object of a service. A part of the replicated state. */
 final class Replicas {
 
     private final Map<MemberId, Replica> all = new TreeMap<>();
@@ -31,42 +32,28 @@ final class Replicas {
         all.put(replica.member(), replica);
     }
 
-    /** Removes a member. Members that were fetching the state from it have to ask again. */
-    void remove(MemberId member) {
-        all.remove(member);
-        all.values().removeIf(replica -> replica.donor().filter(member::equals).isPresent());
+    void removeIf(Predicate<Replica> isGone) {
+        all.values().removeIf(isGone);
     }
 
-    /** Removes all members that are not in the group any more. */
-    void retain(List<MemberId> present) {
-        List.copyOf(all.keySet()).stream()
-                .filter(member -> !present.contains(member))
-                .forEach(this::remove);
+    boolean has(Role role) {
+        return all.values().stream().anyMatch(replica -> replica.is(role));
     }
 
-    /** The members whose objects serve, longest-serving first. */
-    List<MemberId> live() {
+    /** The replicas with this role, in the order in which they got it. */
+    List<Replica> with(Role role) {
         return all.values().stream()
-                .filter(replica -> replica.is(Role.READY))
+                .filter(replica -> replica.is(role))
                 .sorted(Comparator.comparingLong(Replica::since))
-                .map(Replica::member)
                 .toList();
     }
 
-    /** Another member that has the state; one whose object serves, if there is any. */
-    Optional<MemberId> donor(MemberId but) {
+    /** The interfaces of the objects that will execute the next call. */
+    List<OfferedMethods> methods() {
         return all.values().stream()
-                .filter(replica -> !replica.member().equals(but) && !replica.is(Role.FETCHING))
-                .min(Comparator.<Replica, Boolean>comparing(replica -> !replica.is(Role.READY))
-                        .thenComparing(Replica::since))
-                .map(Replica::member);
-    }
-
-    /** The member whose fetch began at this index. */
-    Optional<Replica> fetch(long index) {
-        return all.values().stream()
-                .filter(replica -> replica.is(Role.FETCHING) && replica.since() == index)
-                .findFirst();
+                .filter(replica -> !replica.is(Role.SAVING))
+                .map(Replica::methods)
+                .toList();
     }
 
     /** The replicas as users see them. */

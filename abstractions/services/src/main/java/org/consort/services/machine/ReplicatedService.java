@@ -2,111 +2,120 @@ package org.consort.services.machine;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Delivery;
 import org.consort.MemberId;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
-import org.consort.models.Responses;
+import org.consort.OutcomeUnknownException;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
+import org.consort.services.machine.EntryCodec.Refusal;
 import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
-import org.consort.spi.model.StateMachine;
 import org.consort.spi.replication.Replication;
-import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ReplicationContext;
 import org.consort.spi.replication.ServiceCall;
-import org.consort.spi.replication.SpeculativeResult;
 import org.consort.spi.replication.StateChange;
 
 /**
- * One service at one member. Its replicas and the state of its replication algorithm are replicated; its
- * {@link ServiceState} is local to this member. Group's thread.
+ * One service, as the log defines it: its {@link ServiceState}, its replicas, their {@link ResultVotes}, and the state
+ * of its replication algorithm. {@link LocalReplica} connects it with this member's object. Group's thread, except
+ * where a method says otherwise.
  *
- * <p>A replica has one of three roles. It is <em>live</em> if its object serves, <em>dormant</em> if it has the current
- * state but no object, and <em>fetching</em> while it gets the state from another replica. A member that asks to
- * replicate the service and has the state up to that entry of the log is live at once. If no replica is left to get the
- * state from, the service waits until one returns or a user removes it.
+ * <p>A new replica is {@link Role#LOADING}. It waits for a fresh checkpoint if any other replica can write one, so that
+ * its object executes no earlier call. It is {@link Role#READY} once its object has caught up. A withdrawn replica is
+ * {@link Role#SAVING} while it writes its last checkpoint.
  */
 final class ReplicatedService implements ReplicationContext {
 
     private final ServicesStateMachine machine;
+    private final ServiceDescriptor descriptor;
+    private final long generation;
     private final Replicas replicas = new Replicas();
-    private ServiceDescriptor descriptor;
-    private long generation;
-    /** See {@link ServiceOperation#history()}. */
-    private long history;
-
-    private final MethodVersions methods = new MethodVersions();
+    private final ServiceState state;
+    private final ResultVotes votes = new ResultVotes();
+    private final CheckpointFailures failures = new CheckpointFailures();
+    private final Replication replication;
+    private CallIds ids;
     private final AtomicLong calls = new AtomicLong();
-    private final AtomicLong mismatches = new AtomicLong();
-    private Replication replication;
-    private final CallIds ids;
-    private ServiceState serviceState;
-    private Optional<ObjectStateFetch> fetch = Optional.empty();
-    private Optional<ObjectExecutor> attempting = Optional.empty();
-    private Optional<String> refusal = Optional.empty();
-    private volatile ServiceInfo publishedInfo;
-    private volatile boolean isPublishedAsMissing;
-    private List<MemberId> reportedReplicas = List.of();
-    private List<MemberId> reportedMembers = List.of();
 
-    ReplicatedService(ServicesStateMachine machine, ServiceDescriptor descriptor, ReplicationAlgorithm algorithm) {
+    /** A checkpoint is due until there is a checkpoint through this index. */
+    private long requestedIndex;
+
+    // Derived from the replicas, so that a call need not compute it.
+    private List<MemberId> serving = List.of();
+    private List<OfferedMethods> methods = List.of();
+    private Set<Integer> components = Set.of();
+    private boolean isCheckpointAwaited;
+
+    // Local to this member.
+    private final NavigableMap<Long, PendingCall> callers = new TreeMap<>();
+    private final NavigableMap<Long, PendingCall> checkpointCallers = new TreeMap<>();
+    private final AtomicLong mismatches = new AtomicLong();
+    private Optional<String> refusal = Optional.empty();
+    private List<MemberId> reportedMembers = List.of();
+    private long chargedBytes;
+
+    // For other threads.
+    private volatile ServiceInfo publishedInfo;
+    private volatile Optional<Replica> publishedReader = Optional.empty();
+    private volatile long publishedCheckpoint;
+    private volatile long publishedLimitBytes;
+
+    /** @param generation the index at which the service is founded */
+    ReplicatedService(ServicesStateMachine machine, ServiceDescriptor descriptor, long generation, ServiceState state) {
         this.machine = machine;
         this.descriptor = descriptor;
+        this.generation = generation;
+        this.state = state;
         this.ids = new CallIds(machine::resultUnknown);
-        this.replication = algorithm.create(this);
-        this.serviceState = new ServiceState(descriptor.stateful());
-        this.publishedInfo = descriptor.info(0, List.of());
+        this.replication = machine.algorithm(descriptor.algorithm()).create(this);
+        this.publishedInfo = descriptor.info(generation, List.of());
     }
 
+    ServicesStateMachine machine() {
+        return machine;
+    }
+
+    /** Any thread. */
     ServiceDescriptor descriptor() {
         return descriptor;
+    }
+
+    String name() {
+        return descriptor.name();
     }
 
     long generation() {
         return generation;
     }
 
-    long calls() {
-        return calls.get();
-    }
-
-    long history() {
-        return history;
-    }
-
-    MethodVersions methods() {
-        return methods;
-    }
-
-    /** Whether an object may provide the initial state, because that replaces no other. */
-    boolean canBeFounded() {
-        return replicas.isEmpty() && (generation == 0 || !descriptor.stateful());
-    }
-
-    /** Whether the log knows of no member that has the state. */
-    boolean isStateMissing() {
-        return replicas.isEmpty() && !canBeFounded();
-    }
-
-    static String whyStateMissing(String name) {
-        return "no member has the state of service '" + name
-                + "': bring back a node that has it, or give it up with Services.remove or 'consort:service remove "
-                + name + " --force'";
-    }
-
-    /** Takes the state of this node's previous incarnation if it is the last copy, and complete. */
-    void inherit(ReplicatedService previous) {
-        if (isStateMissing() && !serviceState.isCurrent() && previous.history == history) {
-            serviceState.begin(previous.state().checkpoint(), previous.state().operations());
-            settle(machine.index());
-        }
-    }
-
     ServiceState state() {
-        return serviceState;
+        return state;
+    }
+
+    Replicas replicas() {
+        return replicas;
+    }
+
+    /** The members whose objects serve, longest-serving first. */
+    List<MemberId> serving() {
+        return serving;
+    }
+
+    ResultVotes votes() {
+        return votes;
+    }
+
+    CheckpointFailures failures() {
+        return failures;
     }
 
     Replication replication() {
@@ -117,51 +126,108 @@ final class ReplicatedService implements ReplicationContext {
         return ids;
     }
 
-    Replicas replicas() {
-        return replicas;
+    private LocalReplica local() {
+        return machine.localReplica(name());
     }
 
-    Optional<Replica> replica(MemberId member) {
-        return replicas.of(member);
+    /** Whether another object may found the service again, because that loses no state. */
+    boolean canBeFounded() {
+        return replicas.isEmpty() && !(descriptor.stateful() && state.hasCheckpoint());
     }
 
-    Optional<ObjectStateFetch> fetch() {
-        return fetch;
+    /** A call with an ID is not executed again when the only object of a stateless service is replaced. */
+    void inheritIds(ReplicatedService predecessor) {
+        ids = predecessor.ids;
     }
 
-    /** Restores the replicated state from a snapshot. Called before any other method. */
-    void restored(long itsGeneration, long itsHistory, long itsCalls, List<Replica> itsReplicas) {
-        generation = itsGeneration;
-        history = itsHistory;
-        calls.set(itsCalls);
-        itsReplicas.forEach(replicas::put);
+    /** Writes the replicated state, except for the {@link ServiceState} and what the constructor needs. */
+    void save(ByteWriter out) {
+        out.putLong(calls.get()).putLong(requestedIndex);
+        out.putList(replicas.all(), (to, replica) -> replica.writeTo(to));
+        votes.save(out);
+        failures.save(out);
+        ids.write(out);
+        replication.save(out);
     }
 
-    // Log events
+    /** Reads what {@link #save} wrote. Called before any other method, on any thread. */
+    void restore(ByteReader in) {
+        calls.set(in.getLong());
+        requestedIndex = in.getLong();
+        in.getList(Limits.REPLICAS, Replica::read).forEach(replicas::put);
+        votes.restore(in, state.operations());
+        failures.restore(in);
+        ids.read(in);
+        replication.restore(in);
+    }
+
+    // ---- calls
 
     /** Orders a call. Returns empty if it is accepted. */
-    Optional<EntryCodec.Refusal> call(ServiceCall call, String encoding) {
-        if (!encoding.equals(descriptor.encoding())) {
-            return Optional.of(new EntryCodec.Refusal(
-                    Outcome.Reason.REFUSED,
-                    "service '" + descriptor.name() + "' uses the encoding '" + descriptor.encoding()
-                            + "', but the call uses '" + encoding + "'"));
-        } else if (reportedReplicas.isEmpty()) {
-            return Optional.of(new EntryCodec.Refusal(
-                    Outcome.Reason.NO_SUCH_TARGET,
-                    isStateMissing()
-                            ? whyStateMissing(descriptor.name())
-                            : "no member has an object of service '" + descriptor.name() + "' now"));
-        }
-        Optional<EntryCodec.Refusal> unknown = methods.admit(descriptor.name(), call);
-        if (unknown.isPresent()) {
-            return unknown;
+    Optional<Refusal> call(ServiceCall call, String encoding) {
+        Optional<Refusal> refused = checkTarget(encoding).or(() -> checkCapacity(call));
+        if (refused.isPresent()) {
+            return refused;
         }
         refusal = Optional.empty();
         replication.ordered(call);
         calls.addAndGet(refusal.isEmpty() ? 1 : 0);
-        return refusal.map(why -> new EntryCodec.Refusal(
-                Outcome.Reason.BUSY, "service '" + descriptor.name() + "': " + why + "; try again later"));
+        return refusal.flatMap(this::busy);
+    }
+
+    private Optional<Refusal> checkTarget(String encoding) {
+        if (!encoding.equals(descriptor.encoding())) {
+            return Optional.of(new Refusal(
+                    Outcome.Reason.REFUSED,
+                    "service '" + name() + "' uses the encoding '" + descriptor.encoding() + "', but the call uses '"
+                            + encoding + "'"));
+        } else if (serving.isEmpty()) {
+            return Optional.of(whyNotServing());
+        } else if (descriptor.replaysCalls() && machine.departures().pause(serving)) {
+            return busy("it is writing its last checkpoint before a node stops");
+        }
+        return Optional.empty();
+    }
+
+    private Refusal whyNotServing() {
+        return replicas.has(Role.LOADING)
+                ? busy("its object is loading the state").orElseThrow()
+                : new Refusal(Outcome.Reason.NO_SUCH_TARGET, "no member has an object of service '" + name() + "' now");
+    }
+
+    private Optional<Refusal> checkCapacity(ServiceCall call) {
+        MethodName method = MethodName.of(call.request());
+        Optional<Refusal> unknown = OfferedMethods.admit(name(), method, methods);
+        if (unknown.isPresent() && descriptor.isActive()) {
+            return unknown;
+        } else if (votes.isFull()) {
+            return busy("too many calls are waiting to be executed: the objects are slower than the callers");
+        } else if (failures.reason().isEmpty()) {
+            return state.isCheckpointOverdue() ? busy("too many calls are waiting for a checkpoint") : Optional.empty();
+        }
+        // Callers choose the names, so only the names of known methods may become keys.
+        String allowance = unknown.isPresent() ? "" : method.simpleName();
+        return failures.admit(
+                        allowance, state.costBytes(call), state.checkpoint().sizeBytes())
+                ? Optional.empty()
+                : Optional.of(new Refusal(
+                        Outcome.Reason.REFUSED,
+                        "service '" + name() + "' accepts no more calls of " + method
+                                + ", because its checkpoint has failed: " + failures.reason()
+                                + ". Other methods still work, and asking for a checkpoint allows more calls"));
+    }
+
+    private Optional<Refusal> busy(String why) {
+        return Optional.of(new Refusal(Outcome.Reason.BUSY, "service '" + name() + "': " + why + "; try again later"));
+    }
+
+    /** A caller at this member waits for the result of the call with this index. */
+    void await(long call, PendingCall caller) {
+        callers.put(call, caller);
+    }
+
+    boolean isAwaited() {
+        return !callers.isEmpty();
     }
 
     /**
@@ -174,14 +240,14 @@ final class ReplicatedService implements ReplicationContext {
             machine.answer(caller, result);
         } else {
             if (first.waiting.isEmpty()) {
-                machine.limitWait(first);
+                machine.limitWait(() -> ids.giveUp(first));
             }
             ids.await(first, caller);
             publish(first.index, new byte[0]);
         }
     }
 
-    /** A member has published the result of a call. An empty one asks for it. */
+    /** A member has published the result of a call. An empty result asks for it. */
     void published(long index, byte[] result) {
         if (result.length > 0) {
             learn(index, ByteBuffer.wrap(result), false);
@@ -210,218 +276,348 @@ final class ReplicatedService implements ReplicationContext {
     /** If the group is busy, the caller times out and may ask again. */
     private void publish(long index, byte[] result) {
         if (machine.isMember()) {
-            machine.context().submit(EntryCodec.result(descriptor.name(), index, result), Delivery.ATOMIC);
+            machine.context().submit(EntryCodec.result(name(), index, result), Delivery.ATOMIC);
         }
     }
 
-    /**
-     * Handles a member's request to replicate the service.
-     *
-     * @return the response to that member
-     */
-    ByteBuffer replicate(MemberId member, ReplicaRequest request, long index) {
-        boolean here = machine.isLocal(member);
-        Optional<String> clash = incompatibility(request);
-        if (clash.isPresent()) {
-            return Responses.notExecuted(Outcome.Reason.REFUSED, clash.get());
+    void voted(MemberId voter, List<Vote> given) {
+        if (replicas.of(voter).isPresent()) {
+            given.forEach(vote -> votes.add(voter, vote));
+            countVotes(serving);
         }
-        Optional<Replica> serving = replica(member).filter(replica -> replica.is(Role.READY) && request.object());
-        boolean holds = request.holds() && request.generation() == generation;
-        if (serving.isPresent()) {
-            replicas.put(Replica.live(member, serving.get().since(), request.properties()));
-        } else if (holds || request.object() && !descriptor.stateful() && !replicas.isEmpty()) {
-            replicas.put(
-                    request.object()
-                            ? Replica.live(member, index, request.properties())
-                            : Replica.dormant(member, index));
-            if (!descriptor.stateful() && here) {
-                serviceState.begin(new byte[0], List.of());
+        if (voter.equals(self())) {
+            local().attached().ifPresent(AttachedObject::votesOrdered);
+        }
+        local().proceedIfRetiring();
+    }
+
+    private void countVotes(List<MemberId> voters) {
+        if (votes.count(voters)) {
+            if (!descriptor.stateful()) {
+                state.commit(votes.confirmedIndex(), List.of());
             }
-        } else if (request.object() && replicas.donor(member).isPresent()) {
-            replicas.put(Replica.fetching(member, replicas.donor(member).get(), index, request.properties()));
-            // If the donor has lost the state meanwhile, it retires, and the member asks again.
-            if (replicas.donor(member).get().equals(self()) && serviceState.isCurrent()) {
-                machine.offers().begin(new ObjectStateOffer(descriptor.name(), index, member, serviceState));
-            }
-            fetch = here ? Optional.of(new ObjectStateFetch()) : fetch;
-        } else if (request.object() && request.founds() && canBeFounded()) {
-            found(member, request, index);
-        } else {
-            return Responses.waiting();
+            local().attached().ifPresent(AttachedObject::release);
         }
-        methods.offer(member, request.methods());
-        settle(index);
-        return StateMachine.NOTHING;
     }
 
-    private Optional<String> incompatibility(ReplicaRequest request) {
-        return canBeFounded()
-                ? Optional.empty()
-                : descriptor
-                        .incompatibility(request.descriptor())
-                        .or(() -> methods.incompatibility(descriptor.name(), request.methods())
-                                .filter(why -> request.object()));
-    }
-
-    private void found(MemberId member, ReplicaRequest request, long index) {
-        machine.lostAll(descriptor.name(), "all members that knew the result of the call are gone");
-        ids.giveUpAll();
-
-        descriptor = request.descriptor();
-        generation = index;
-        history = ServiceOperation.history(member.incarnation(), index, ByteBuffer.wrap(request.initial()));
-        replication = machine.algorithm(descriptor.algorithm()).create(this);
-        serviceState.drop();
-        serviceState = new ServiceState(descriptor.stateful());
-        reportedReplicas = List.of();
-        attempting = Optional.empty();
-        replicas.put(Replica.live(member, index, request.properties()));
-        if (machine.isLocal(member)) {
-            serviceState.begin(request.initial(), List.of());
-        }
-        machine.counters().founded.increment();
-    }
-
-    /** A member has lost its object, or its state. */
-    void retire(MemberId member, boolean keeps, long index) {
-        boolean holds = replica(member).filter(c -> !c.is(Role.FETCHING)).isPresent();
-        if (keeps && holds && descriptor.stateful()) {
-            replicas.put(Replica.dormant(member, index));
-        } else {
-            replicas.remove(member);
-        }
-        settle(index);
-    }
-
-    void chunk(MemberId by, ObjectStateChunk chunk, long index) {
-        Optional<Replica> found = replicas.fetch(chunk.fetch());
-        if (found.isEmpty()
-                || found.get().donor().filter(by::equals).isEmpty()
-                || found.get().chunks() != chunk.number()) {
-            return;
-        }
-        MemberId member = found.get().member();
-        boolean here = machine.isLocal(member);
-        if (here) {
-            fetch.ifPresent(half -> half.add(chunk.bytes()));
-        }
-        if (chunk.last()) {
-            replicas.put(Replica.live(member, index, found.get().properties()));
-            if (here) {
-                // If the state is not complete, this member retires: its registration notices that the state is not
-                // current.
-                fetch.ifPresent(half -> half.into(serviceState));
-                fetch = Optional.empty();
-                machine.counters().fetched.increment();
-            }
-            settle(index);
-        } else {
-            replicas.put(found.get().further());
-        }
+    /** The replicas have confirmed the result that this member's object has computed. */
+    void executed(ServiceCall call, Optional<ByteBuffer> result) {
+        result.ifPresentOrElse(known -> replication.executed(call, known), () -> replication.skipped(call));
     }
 
     void onReplicaMessage(MemberId by, ByteReader message, long index) {
-        if (!reportedReplicas.contains(by)) {
+        if (!serving.contains(by)) {
             return;
         }
+        long checkpointed = state.checkpoint().through();
         try {
             replication.received(by, message, index);
         } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }
-        settle(index);
+        if (state.checkpoint().through() != checkpointed) {
+            settle();
+        }
     }
 
-    void viewChanged(long index) {
-        boolean had = !replicas.isEmpty();
-        replicas.retain(machine.present());
-        if (had && replicas.isEmpty()) {
-            machine.lostAll(
-                    descriptor.name(),
-                    "all members that had an object of service '" + descriptor.name() + "' are gone");
-        }
-        settle(index);
+    /**
+     * The member that should execute this request without the log; empty unless its method is read-only. Any thread.
+     */
+    Optional<MemberId> reader(byte[] request) {
+        return publishedReader
+                .filter(replica -> replica.methods().isReadOnly(MethodName.of(ByteBuffer.wrap(request))))
+                .map(Replica::member);
     }
 
-    /** Notifies the algorithm of the present replicas, and starts this member's object if it may serve. */
-    void settle(long index) {
-        methods.retain(replicas);
-        List<MemberId> live = replicas.live();
-        boolean serves = live.contains(self());
-        if (!serves) {
-            serviceState.detach();
+    /** This member's object, if it may execute this request without the log. */
+    Optional<AttachedObject> objectFor(byte[] request) {
+        return reader(request)
+                .filter(reader -> reader.equals(self()) && local().isServing())
+                .flatMap(reader -> local().attached());
+    }
+
+    // ---- replicas
+
+    /** Handles a member's request to replicate the service. Returns why it is refused; empty if it is accepted. */
+    Optional<String> replicate(MemberId member, ReplicaRequest request, long index) {
+        Optional<String> clash = descriptor.incompatibility(request.descriptor());
+        if (clash.isEmpty()) {
+            boolean hasState = descriptor.stateful();
+            replicas.put(replicas.of(member)
+                    .map(known -> known.withProperties(request.properties()))
+                    .orElse(new Replica(
+                            member,
+                            hasState ? Role.LOADING : Role.READY,
+                            index,
+                            hasState && (request.needsCheckpoint() || !state.hasCheckpoint()),
+                            request.properties(),
+                            request.methods())));
         }
-        if (replicas.all().stream().noneMatch(replica -> machine.isLocal(replica.member()))) {
-            fetch = Optional.empty();
+        return clash;
+    }
+
+    /** A member's object has loaded the state. */
+    void serve(MemberId member, long since, boolean acceptsReplay, long index) {
+        Optional<Replica> loaded =
+                replicas.of(member).filter(replica -> replica.is(Role.LOADING) && replica.since() == since);
+        if (loaded.isEmpty()) {
+            return;
+        } else if (acceptsReplay) {
+            // This object has another state than the log defines. It must be the only one, until it has saved that
+            // state.
+            boolean isAlone = serving.isEmpty();
+            replicas.removeIf(replica -> isAlone || replica.member().equals(member));
+            if (!isAlone) {
+                return;
+            }
+            requestedIndex = index;
+            state.fork(index);
         }
-        attach();
-        if (!live.equals(reportedReplicas) || !machine.present().equals(reportedMembers)) {
-            reportedReplicas = live;
+        failures.retry();
+        replicas.put(loaded.get().withRole(Role.READY, index));
+    }
+
+    /** A member's object has stopped. */
+    void retire(MemberId member, Retirement why, long index) {
+        Optional<Replica> retired = replicas.of(member);
+        if (retired.isEmpty()) {
+            return;
+        }
+        replicas.removeIf(replica -> replica.member().equals(member));
+        state.abandonIncoming(member::equals);
+        failures.retry();
+        switch (why.cause()) {
+            case WITHDRAWN -> {}
+            case SAVING -> replicas.put(retired.get().withRole(Role.SAVING, index));
+            case DIFFERS -> {
+                mismatches.incrementAndGet();
+                machine.counters().mismatches.increment();
+            }
+            case FAILED -> {
+                if (!replicas.has(Role.READY)) {
+                    discardUnconfirmedCalls(why.reason());
+                }
+            }
+        }
+    }
+
+    /**
+     * The last replica has failed, possibly at a call that makes every object fail. No caller has seen an effect of the
+     * calls that are not confirmed, so the service can continue without them.
+     */
+    private void discardUnconfirmedCalls(String reason) {
+        countVotes(List.of());
+        List<Long> discarded = votes.discardOpen();
+        for (long call : discarded) {
+            state.discardLast();
+            lost(
+                    call,
+                    "all replicas of service '" + name() + "' have failed, so the call has no effect on its state: "
+                            + reason);
+            ids.remove(call);
+        }
+        if (!discarded.isEmpty()) {
+            // Their objects may have executed these calls.
+            replicas.removeIf(replica -> replica.is(Role.LOADING));
+        }
+    }
+
+    void viewChanged() {
+        replicas.removeIf(replica -> !machine.present().contains(replica.member()));
+        settle();
+        if (replicas.isEmpty()) {
+            lostAll("all members that had an object of service '" + name() + "' are gone");
+        }
+    }
+
+    /** Draws all conclusions from a change of the replicas or of the checkpoint. */
+    void settle() {
+        List<Replica> ready = replicas.with(Role.READY);
+        List<MemberId> before = serving;
+        serving = ready.stream().map(Replica::member).toList();
+        methods = replicas.methods();
+        Set<Integer> common = OfferedMethods.commonComponents(methods);
+        components = common.equals(components) ? components : common;
+        state.abandonIncoming(writer -> replicas.of(writer).isEmpty());
+        countVotes(serving);
+        releaseLoadingReplicas();
+        publish(ready);
+        local().reconcile();
+        if (!serving.equals(before) || !machine.present().equals(reportedMembers)) {
             reportedMembers = machine.present();
-            replication.changed(live, reportedMembers, index);
+            replication.changed(serving, reportedMembers, machine.index());
         }
-        publishInfo();
-        machine.registration(descriptor.name()).reconcile();
+        answerCheckpointCallers();
+        machine.departures().check();
     }
 
-    /** Starts this member's object if it may serve. */
-    private void attach() {
-        boolean serves =
-                replica(self()).filter(replica -> replica.is(Role.READY)).isPresent();
-        if (serves
-                && serviceState.isCurrent()
-                && serviceState.executor().isEmpty()
-                && !machine.registration(descriptor.name()).isLeaving()) {
-            machine.registered(descriptor.name())
-                    .filter(object -> methods.isOffered(self(), object.methods()))
-                    .ifPresent(object -> {
-                        serviceState.attach(new ObjectExecutor(object, machine.context(), this));
-                        machine.registration(descriptor.name()).attached(object);
-                        publishInfo();
-                        object.live().complete(info());
-                    });
-        }
-    }
-
-    // Events of the object
-
-    void busy(RegisteredObject object) {
-        machine.watch(object);
-    }
-
-    void executed(ServiceCall call, Optional<ByteBuffer> result) {
-        serviceState.executed(call.index());
-        result.ifPresentOrElse(known -> replication.executed(call, known), () -> replication.skipped(call));
-    }
-
-    void attempted(ObjectExecutor by, SpeculativeResult attempt) {
-        if (attempting.filter(executor -> executor == by).isPresent()) {
-            replication.attempted(attempt);
+    private void publish(List<Replica> ready) {
+        charge();
+        // Nodes without a replica spread their reads over the replicas.
+        publishedReader = ready.stream()
+                .filter(replica -> replica.member().equals(self()))
+                .findAny()
+                .or(() -> ready.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(ready.get(Math.floorMod(self().name().hashCode(), ready.size()))))
+                .filter(replica -> replica.methods().hasReadOnly());
+        publishedCheckpoint = state.checkpoint().through();
+        publishedLimitBytes = checkpointLimitBytes();
+        ServiceInfo now = descriptor.info(generation, replicas.info());
+        if (!now.equals(publishedInfo)) {
+            publishedInfo = now;
+            machine.notifyListeners();
         }
     }
 
-    void captured(ObjectExecutor by, long through, byte[] state) {
-        if (serviceState.executor().filter(executor -> executor == by).isPresent()) {
-            serviceState.captured(through, state);
+    /** The service was removed, or this member stops following it. */
+    void end(String why) {
+        lostAll(why);
+        ids.giveUpAll();
+        checkpointCallers.values().forEach(caller -> machine.fail(caller, new OutcomeUnknownException(why)));
+        checkpointCallers.clear();
+    }
+
+    /** Returns this service's part of the memory budget. */
+    void releaseMemory() {
+        machine.memory().charge(-chargedBytes);
+        chargedBytes = 0;
+    }
+
+    // ---- checkpoints
+
+    /** Lets the objects load the state that have their checkpoint, or can't expect one. */
+    private void releaseLoadingReplicas() {
+        for (Replica replica : replicas.with(Role.LOADING)) {
+            if (state.hasCheckpoint() && (state.checkpoint().through() >= replica.since() || !canCheckpoint())) {
+                replicas.put(replica.withRole(Role.LOADING, replica.since()));
+            }
+        }
+        isCheckpointAwaited = replicas.all().stream().anyMatch(Replica::awaitsCheckpoint);
+    }
+
+    /** Whether some replica has a checkpoint to write, or has not yet failed to save its state. */
+    private boolean canCheckpoint() {
+        return replicas.has(Role.SAVING) || failures.count() < serving.size();
+    }
+
+    boolean expectsCheckpointOfCallsBefore(long index) {
+        return state.hasCallsBefore(index) && canCheckpoint();
+    }
+
+    /** Makes a checkpoint due, unless the last checkpoint includes all calls. */
+    void requestCheckpointOfCalls() {
+        if (state.hasCallsBefore(Long.MAX_VALUE)) {
+            requestedIndex = machine.index();
+        }
+        local().advanceCheckpoint();
+    }
+
+    /** A user has asked for a checkpoint. */
+    void requestCheckpoint(Optional<PendingCall> caller) {
+        if (!descriptor.stateful()) {
+            caller.ifPresent(waiting -> machine.answer(waiting, new byte[0]));
+            return;
+        } else if (!serving.isEmpty()) {
+            requestedIndex = machine.index();
+            failures.renew();
+        }
+        caller.ifPresent(waiting -> checkpointCallers.put(machine.index(), waiting));
+        settle();
+    }
+
+    private void answerCheckpointCallers() {
+        Map<Long, PendingCall> satisfied =
+                checkpointCallers.headMap(state.checkpoint().through(), true);
+        satisfied.values().forEach(caller -> machine.answer(caller, new byte[0]));
+        satisfied.clear();
+        if (!checkpointCallers.isEmpty() && failures.count() >= serving.size()) {
+            Refusal why = serving.isEmpty()
+                    ? whyNotServing()
+                    : new Refusal(
+                            Outcome.Reason.REFUSED,
+                            "service '" + name() + "': " + ServiceConditions.whyNoCheckpoint(failures.reason()));
+            checkpointCallers
+                    .values()
+                    .forEach(caller -> machine.fail(caller, new NotExecutedException(why.reason(), why.detail())));
+            checkpointCallers.clear();
         }
     }
 
-    void failed(ObjectExecutor by, String why) {
-        machine.counters().failures.increment();
-        by.registered().refuse(why);
-        by.registered().live().completeExceptionally(new IllegalStateException(why));
-        if (serviceState.executor().filter(executor -> executor == by).isPresent()) {
-            serviceState.detach();
-            machine.registration(descriptor.name()).reconcile();
+    /** Whether a serving replica, or the founder of the service, should save its state now. */
+    boolean isCheckpointDue() {
+        boolean isWanted = isCheckpointAwaited
+                || requestedIndex > state.checkpoint().through()
+                || !failures.reason().isEmpty()
+                || state.isCheckpointDue(budgetBytes());
+        return isWanted && descriptor.stateful() && state.incoming().isEmpty() && !replicas.has(Role.SAVING);
+    }
+
+    /** The members that may write the next checkpoint, in the order in which they try. */
+    List<MemberId> checkpointWriters() {
+        if (!state.hasCheckpoint()) {
+            return replicas.with(Role.LOADING).stream()
+                    .limit(1)
+                    .map(Replica::member)
+                    .toList();
+        }
+        return serving;
+    }
+
+    void chunk(MemberId writer, CheckpointChunk chunk) {
+        Optional<Role> role = replicas.of(writer).map(Replica::role);
+        boolean isValid = role.isPresent()
+                && descriptor.stateful()
+                && (role.get() != Role.LOADING || !state.hasCheckpoint())
+                && chunk.through() < machine.index()
+                && votes.isConfirmedThrough(chunk.through());
+        if (isValid && state.receive(writer, chunk, role.get() == Role.SAVING)) {
+            machine.counters().checkpoints.increment();
+            failures.clear();
+            settle();
+        } else {
+            local().reconcile();
         }
     }
 
-    /** A message of the algorithm can't be submitted. */
-    void submissionFailed(String why) {
-        serviceState.executor().ifPresent(executor -> failed(executor, why));
+    void checkpointFailed(MemberId writer, String reason, long sizeBytes) {
+        state.abandonIncoming(writer::equals);
+        if (!reason.isEmpty()) {
+            failures.add(reason);
+        }
+        if (sizeBytes > 0) {
+            state.measured(sizeBytes, state.operationCount());
+        }
+        settle();
     }
 
-    // Requests of the algorithm
+    /** How large the state may become. */
+    long budgetBytes() {
+        return machine.memory().limitBytes(chargedBytes);
+    }
+
+    /** A state that has not grown can be saved even if other data has filled the budget meanwhile. */
+    long checkpointLimitBytes() {
+        return Math.max(budgetBytes(), state.checkpoint().sizeBytes() + Limits.CHUNK_BYTES);
+    }
+
+    /** The index of the last checkpoint. Any thread. */
+    long publishedCheckpoint() {
+        return publishedCheckpoint;
+    }
+
+    /** A recent {@link #checkpointLimitBytes}. Any thread. */
+    long publishedLimitBytes() {
+        return publishedLimitBytes;
+    }
+
+    private void charge() {
+        long now = state.chargedBytes();
+        machine.memory().charge(now - chargedBytes);
+        chargedBytes = now;
+    }
+
+    // ---- requests of the algorithm
 
     @Override
     public MemberId self() {
@@ -429,48 +625,51 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     @Override
-    public boolean ejectsOnMismatch() {
-        return descriptor.compares();
-    }
-
-    @Override
     public boolean isIdle() {
-        return serviceState.isIdle();
+        return local().attached().filter(AttachedObject::isIdle).isPresent();
     }
 
     @Override
     public void execute(ServiceCall call) {
-        append(ServiceOperation.of(call, history), false);
+        ServiceOperation operation = ServiceOperation.of(call, components, state.history());
+        state.append(operation);
+        votes.open(operation);
+        local().attached().ifPresent(object -> object.perform(operation, Optional.empty()));
+        appended();
     }
 
     @Override
     public void apply(StateChange change, long index, boolean own) {
-        boolean done = own && attempting.isPresent() && attempting.equals(serviceState.executor());
-        if (own) {
-            attempting = Optional.empty();
-        }
+        Optional<AttachedObject> object = local().attached();
+        boolean isApplied =
+                own && object.filter(each -> each.attemptOrdered(index)).isPresent();
         if (change.whole() || change.bytes().hasRemaining()) {
-            append(ServiceOperation.of(change, index, history), done);
+            ServiceOperation operation = ServiceOperation.of(change, index, state.history(), votes.digest());
+            state.append(operation);
+            if (change.whole()) {
+                state.commit(index, List.of(Chunk.uncompressed(operation.bytes())));
+                failures.clear();
+            }
+            Optional<Checkpoint> whole = Optional.of(state.checkpoint()).filter(each -> change.whole());
+            object.filter(each -> !isApplied).ifPresent(each -> each.perform(operation, whole));
+            appended();
         }
+        object.ifPresent(AttachedObject::release);
     }
 
-    private void append(ServiceOperation operation, boolean own) {
-        history = operation.history();
-        fetch.ifPresent(half -> half.append(operation));
-        serviceState.append(operation, own, machine.isMember());
+    private void appended() {
+        charge();
+        local().advanceCheckpoint();
     }
 
     @Override
     public void attempt(List<ServiceCall> batch) {
-        attempting = serviceState.executor();
-        attempting.ifPresent(executor -> executor.attempt(batch));
+        local().attached().filter(AttachedObject::hasBegun).ifPresent(object -> object.attempt(batch));
     }
 
     @Override
     public void discardAttempt() {
-        attempting = Optional.empty();
-        serviceState.detach();
-        attach();
+        local().reload();
     }
 
     @Override
@@ -480,19 +679,26 @@ final class ReplicatedService implements ReplicationContext {
 
     @Override
     public void answer(long call, ByteBuffer result) {
-        machine.answer(call, result);
+        PendingCall caller = callers.remove(call);
+        if (caller != null) {
+            machine.answer(caller, ServiceOperation.copy(result));
+        }
         learn(call, result, true);
     }
 
     @Override
     public void lost(long call, String why) {
-        machine.lost(call, why);
+        PendingCall caller = callers.remove(call);
+        if (caller != null) {
+            machine.fail(caller, new OutcomeUnknownException(why));
+        }
         ids.byIndex(call).ifPresent(ids::giveUp);
     }
 
     @Override
     public void lostAll(String why) {
-        machine.lostAll(descriptor.name(), why);
+        callers.values().forEach(caller -> machine.fail(caller, new OutcomeUnknownException(why)));
+        callers.clear();
     }
 
     @Override
@@ -500,41 +706,9 @@ final class ReplicatedService implements ReplicationContext {
         refusal = Optional.of(why);
     }
 
-    @Override
-    public void demote(MemberId member, String why) {
-        replicas.remove(member);
-        if (member.equals(self())) {
-            serviceState.drop();
-        }
-    }
-
-    @Override
-    public void mismatch(MemberId member, String why) {
-        mismatches.incrementAndGet();
-        machine.counters().mismatches.increment();
-        if (descriptor.compares()) {
-            if (member.equals(self())) {
-                machine.registered(descriptor.name())
-                        .ifPresent(object -> object.diverged().set(true));
-            }
-            machine.context().eject(member, "service '" + descriptor.name() + "': " + why);
-        }
-    }
-
-    private void publishInfo() {
-        isPublishedAsMissing = isStateMissing() && !serviceState.isCurrent();
-        ServiceInfo now = descriptor.info(generation, replicas.info());
-        if (!now.equals(publishedInfo)) {
-            publishedInfo = now;
-            machine.notifyListeners();
-        }
-    }
-
     /** The service as users see it. Any thread. */
     ServiceInfo info() {
         ServiceInfo last = publishedInfo;
-        String why =
-                machine.registered(last.name()).map(RegisteredObject::status).orElse("");
         return new ServiceInfo(
                 last.name(),
                 last.algorithm(),
@@ -543,6 +717,6 @@ final class ReplicatedService implements ReplicationContext {
                 last.replicas(),
                 calls.get(),
                 mismatches.get(),
-                why.isEmpty() && isPublishedAsMissing ? whyStateMissing(last.name()) : why);
+                machine.registered(last.name()).map(RegisteredObject::status).orElse(""));
     }
 }

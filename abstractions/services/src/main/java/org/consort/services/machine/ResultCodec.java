@@ -26,11 +26,11 @@ final class ResultCodec {
     private static final int THROWN = 1;
     private static final int REFUSED = 2;
 
-    /** For this kind and the following ones, replicas compare only the kind: see {@code Digest}. */
     private static final int NO_METHOD = 3;
 
     private static final int INVALID = 4;
     private static final int DESCRIPTION = 5;
+    private static final long PRIME = 0x100000001b3L;
     private static final int NAMES = 16;
     private static final int MESSAGE_CHARS = 4096;
 
@@ -90,6 +90,36 @@ final class ResultCodec {
 
     static ByteBuffer invalid(String why) {
         return new ByteWriter().putByte(INVALID).putText(cut(why)).buffer();
+    }
+
+    /**
+     * A hash by which replicas compare their results. It detects results that differ by mistake, not by malice.
+     * Messages and descriptions don't count: they may differ between releases, and even between runs of the JVM.
+     */
+    static long hash(ByteBuffer result) {
+        ByteReader in = ByteReader.of(result);
+        int kind = in.getByte();
+        if (kind == THROWN) {
+            String type = in.getList(NAMES, ByteReader::getText).get(0);
+            return PRIME
+                    * type.substring(Math.max(type.lastIndexOf('.'), type.lastIndexOf('$')) + 1)
+                            .hashCode();
+        }
+        long hash = kind + 1L;
+        for (int i = result.position(); kind == VALUE && i < result.limit(); i++) {
+            hash = (hash ^ result.get(i) & 0xff) * PRIME;
+        }
+        return hash;
+    }
+
+    /** Describes a result that is an exception or a refusal. Empty for a value, which may be confidential. */
+    static String failure(ByteBuffer result) {
+        ByteReader in = ByteReader.of(result);
+        return switch (in.getByte()) {
+            case THROWN -> in.getList(NAMES, ByteReader::getText).get(0) + ": " + in.getText();
+            case REFUSED, NO_METHOD, INVALID -> in.getText();
+            default -> "";
+        };
     }
 
     /** Decodes the result of a JSON call, or throws its exception. */

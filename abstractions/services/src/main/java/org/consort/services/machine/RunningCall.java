@@ -53,6 +53,11 @@ final class RunningCall {
         }
     }
 
+    /** Whether callers with the default timeout have given up by now. */
+    boolean isOverdue() {
+        return seconds.get() >= Services.DEFAULT_TIMEOUT.toSeconds();
+    }
+
     /** A message for operators if the call is stalled; otherwise empty. */
     String why() {
         return seconds.get() < STALLED_SECONDS

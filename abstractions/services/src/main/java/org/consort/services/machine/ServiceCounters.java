@@ -9,6 +9,6 @@ final class ServiceCounters extends ModelCounters {
     final LongAdder unknown = new LongAdder();
     final LongAdder failures = new LongAdder();
     final LongAdder mismatches = new LongAdder();
-    final LongAdder fetched = new LongAdder();
+    final LongAdder checkpoints = new LongAdder();
     final LongAdder founded = new LongAdder();
 }

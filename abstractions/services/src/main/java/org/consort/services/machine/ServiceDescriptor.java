@@ -3,16 +3,25 @@ package org.consort.services.machine;
 import java.util.List;
 import java.util.Optional;
 import org.consort.service.ServiceInfo;
+import org.consort.service.ServiceSpec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /** The properties of a service that must be the same at all its replicas. */
-record ServiceDescriptor(
-        String name, String algorithm, String encoding, boolean stateful, boolean compares, List<String> interfaces) {
+record ServiceDescriptor(String name, String algorithm, String encoding, boolean stateful, List<String> interfaces) {
 
     ServiceDescriptor {
         interfaces = List.copyOf(interfaces);
+    }
+
+    boolean isActive() {
+        return algorithm.equals(ServiceSpec.ACTIVE);
+    }
+
+    /** Whether an object that loads an old checkpoint has to execute calls again. */
+    boolean replaysCalls() {
+        return stateful && isActive();
     }
 
     /** Why an object with another descriptor can't replicate this service; empty if it can. */
@@ -41,7 +50,7 @@ record ServiceDescriptor(
         out.putText(name);
         out.putText(algorithm);
         out.putText(encoding);
-        out.putByte((stateful ? 1 : 0) | (compares ? 2 : 0));
+        out.putFlag(stateful);
         out.putList(interfaces, ByteWriter::putText);
     }
 
@@ -52,13 +61,11 @@ record ServiceDescriptor(
         }
         String algorithm = in.getText(Limits.NAME_BYTES);
         String encoding = in.getText(Limits.NAME_BYTES);
-        int flags = in.getByte();
         return new ServiceDescriptor(
                 name,
                 algorithm,
                 encoding,
-                (flags & 1) != 0,
-                (flags & 2) != 0,
+                in.getFlag(),
                 in.getList(Limits.INTERFACES, each -> each.getText(Limits.NAME_BYTES)));
     }
 }

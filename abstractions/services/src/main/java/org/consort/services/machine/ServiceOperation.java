@@ -1,7 +1,13 @@
 package org.consort.services.machine;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.consort.models.ByteStreamReader;
 import org.consort.models.ByteStreamWriter;
@@ -9,80 +15,160 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.StateChange;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An operation that the log requires the objects of a service to apply: a call or a change of the state.
- *
- * @param index position in the log
- * @param history a digest of all operations of the service up to this one
- * @param call true for a call that is to be executed, false for a change of the state
- * @param whole for a change: whether it is the whole state
- * @param origin for a call: the member whose caller waits for the result
+ * An operation that the log requires the objects of a service to apply: a call, or a change of the state. Any thread
+ * may read it. It changes only once, when the replicas have agreed on the result of a call.
  */
-record ServiceOperation(long index, long history, boolean call, boolean whole, MemberId origin, byte[] bytes) {
+final class ServiceOperation {
 
-    private static final MemberId NOBODY = new MemberId("nobody", 0);
-    private static final int OVERHEAD_BYTES = 64;
+    /** The heap that an operation takes besides its bytes. */
+    static final int OVERHEAD_BYTES = 96;
 
-    static ServiceOperation of(ServiceCall call, long before) {
-        return new ServiceOperation(
-                call.index(),
-                history(before, call.index(), call.request()),
-                true,
-                false,
-                call.origin(),
-                copy(call.request()));
+    private final long index;
+    private final long history;
+    private final @Nullable MemberId origin;
+    private final Set<Integer> components;
+    private final byte[] bytes;
+    private long digest;
+    private volatile boolean isConfirmed;
+
+    private ServiceOperation(
+            long index, long history, @Nullable MemberId origin, Set<Integer> components, byte[] bytes) {
+        this.index = index;
+        this.history = history;
+        this.origin = origin;
+        this.components = components;
+        this.bytes = bytes;
     }
 
-    static ServiceOperation of(StateChange change, long index, long before) {
-        return new ServiceOperation(
-                index, history(before, index, change.bytes()), false, change.whole(), NOBODY, copy(change.bytes()));
+    static ServiceOperation of(ServiceCall call, Set<Integer> components, long before) {
+        long history = history(before, call.index(), call.request());
+        return new ServiceOperation(call.index(), history, call.origin(), components, copy(call.request()));
+    }
+
+    /** A change has no result to agree on, so it is confirmed at once. */
+    static ServiceOperation of(StateChange change, long index, long before, long digest) {
+        ServiceOperation operation = new ServiceOperation(
+                index, history(before, index, change.bytes()), null, Set.of(), copy(change.bytes()));
+        operation.confirm(digest);
+        return operation;
     }
 
     /**
-     * Extends a digest. An index alone identifies no state, because a group that has lost entries uses their indexes
-     * again.
+     * Extends a {@link #history()}. An index alone identifies no state, because a group that has lost entries uses
+     * their indexes again.
      */
     static long history(long before, long index, ByteBuffer bytes) {
         return mix(mix(before + index) + CallIds.checksum(bytes.duplicate()));
     }
 
-    private static long mix(long value) {
+    static long mix(long value) {
         return Long.rotateLeft(value * 0x9e3779b97f4a7c15L, 29);
     }
 
+    /** The position in the log. */
+    long index() {
+        return index;
+    }
+
+    /** A hash of all operations of the service up to this operation. */
+    long history() {
+        return history;
+    }
+
+    boolean isCall() {
+        return origin != null;
+    }
+
+    /**
+     * The parts of arguments and results that all replicas knew when the call was ordered; see {@link OfferedMethods}.
+     */
+    Set<Integer> components() {
+        return components;
+    }
+
+    /** The request of a call, or the bytes of a change. The array is never modified. */
+    byte[] bytes() {
+        return bytes;
+    }
+
+    boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    /** A hash of the results of all calls up to this operation. Only valid once the operation is confirmed. */
+    long digest() {
+        return digest;
+    }
+
+    void confirm(long agreedDigest) {
+        digest = agreedDigest;
+        isConfirmed = true;
+    }
+
+    /** Whether the replicas have agreed on other results than those with this digest. */
+    boolean contradicts(long ownDigest) {
+        return isConfirmed && digest != ownDigest;
+    }
+
     ServiceCall asCall() {
-        return new ServiceCall(index, origin, ByteBuffer.wrap(bytes));
+        return new ServiceCall(index, requireNonNull(origin), ByteBuffer.wrap(bytes));
     }
 
     int size() {
         return bytes.length + OVERHEAD_BYTES;
     }
 
-    void writeTo(ByteStreamWriter out) throws IOException {
-        out.putSection(header());
-        out.putBytes(bytes);
+    /**
+     * Writes operations.
+     *
+     * @param confirmedIndex the last call that was confirmed when the snapshot was taken
+     */
+    static void write(ByteStreamWriter out, List<ServiceOperation> operations, long confirmedIndex) throws IOException {
+        out.fields().putInt(operations.size());
+        Set<Integer> previous = Set.of();
+        for (ServiceOperation each : operations) {
+            ByteWriter header = new ByteWriter().putLong(each.index).putLong(each.history);
+            header.putList(Stream.ofNullable(each.origin).toList(), ByteWriter::putId);
+            boolean isConfirmed = !each.isCall() || each.index <= confirmedIndex;
+            header.putFlag(isConfirmed).putLong(isConfirmed ? each.digest : 0);
+            header.putFlag(each.components.equals(previous));
+            if (!each.components.equals(previous)) {
+                OfferedMethods.writeComponents(header, each.components);
+            }
+            previous = each.components;
+            out.putSection(header.buffer());
+            out.putBytes(each.bytes);
+        }
     }
 
-    /** All fields but the bytes. */
-    ByteBuffer header() {
-        return new ByteWriter(OVERHEAD_BYTES)
-                .putLong(index)
-                .putLong(history)
-                .putByte((call ? 1 : 0) | (whole ? 2 : 0))
-                .putId(origin)
-                .buffer();
-    }
-
-    static ServiceOperation read(ByteStreamReader in) throws IOException {
-        ByteReader header = in.getSection(Limits.NAME_BYTES);
-        long index = header.getLong();
-        long history = header.getLong();
-        int flags = header.getByte();
-        MemberId origin = header.getId();
-        header.atEnd();
-        byte[] bytes = in.getBytes(Math.max(StateChange.MAX_BYTES, ServiceCall.MAX_REQUEST_BYTES));
-        return new ServiceOperation(index, history, (flags & 1) != 0, (flags & 2) != 0, origin, bytes);
+    static List<ServiceOperation> read(ByteStreamReader in) throws IOException {
+        List<ServiceOperation> operations = new ArrayList<>();
+        Set<Integer> components = Set.of();
+        for (int left = in.count(Integer.MAX_VALUE); left > 0; left--) {
+            ByteReader header = in.getSection(Limits.NAME_BYTES + Integer.BYTES * Limits.COMPONENTS);
+            long index = header.getLong();
+            long history = header.getLong();
+            List<MemberId> origin = header.getList(1, ByteReader::getId);
+            boolean isConfirmed = header.getFlag();
+            long digest = header.getLong();
+            components = header.getFlag() ? components : OfferedMethods.readComponents(header);
+            header.atEnd();
+            in.check(isConfirmed || !origin.isEmpty(), "a change that is not confirmed");
+            ServiceOperation operation = new ServiceOperation(
+                    index,
+                    history,
+                    origin.isEmpty() ? null : origin.get(0),
+                    components,
+                    in.getBytes(StateChange.MAX_BYTES));
+            if (isConfirmed) {
+                operation.confirm(digest);
+            }
+            operations.add(operation);
+        }
+        return operations;
     }
 
     static byte[] copy(ByteBuffer bytes) {

@@ -67,10 +67,10 @@ record ServiceProperties(byte[] bytes, Map<String, Object> values) {
                     ENCODING.write(value, TYPES.get(type), out);
                 }
             }
+            return read(out.toByteArray());
         } catch (IOException e) {
             throw new IllegalArgumentException("its properties have " + e.getMessage() + ": register it with fewer", e);
         }
-        return read(out.toByteArray());
     }
 
     /** An array of the elements' type; if they have several types, one of objects. */

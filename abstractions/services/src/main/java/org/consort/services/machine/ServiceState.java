@@ -1,168 +1,241 @@
 package org.consort.services.machine;
 
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import org.consort.MemberId;
+import org.consort.models.ByteStreamReader;
+import org.consort.models.ByteStreamWriter;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.replication.ServiceCall;
 
 /**
- * The state of a service at one member, as bytes: a checkpoint, and the operations since. The object, if there is one,
- * applies them later on a worker thread. It can be discarded at any time and be restored from here. A state that is not
- * <em>current</em> has neither checkpoint nor operations. Group's thread.
+ * The state of a service as bytes: a checkpoint, and the operations since. It is replicated state, so every member has
+ * it, with or without an object. An object is only a copy: it can be discarded at any time, and be restored from here.
+ * Group's thread.
  */
 final class ServiceState {
 
-    private static final byte[] NOTHING = new byte[0];
+    /** A checkpoint is due when the operations take this many bytes, or a quarter of the last checkpoint's size. */
+    private static final long CHECKPOINT_BYTES = 512 << 10;
+
+    /**
+     * Calls wait for the next checkpoint when the operations exceed half of the last checkpoint's size by this much.
+     */
+    private static final long BACKLOG_BYTES = 32 << 20;
+
+    /** A few large calls must not make all later calls look large. */
+    private static final int MIN_GROWTH_SAMPLE = 1024;
+
+    /** A checkpoint of which the first chunks are in the log. */
+    record Incoming(MemberId writer, long through, int checksum, List<Chunk> chunks) {}
 
     private final Deque<ServiceOperation> operations = new ArrayDeque<>();
-    private final boolean stateful;
-    private boolean current;
-    private byte[] checkpoint = NOTHING;
+    private Checkpoint checkpoint;
+    private Optional<Incoming> incoming = Optional.empty();
     private long operationBytes;
-    private Optional<ObjectExecutor> executor = Optional.empty();
-    private boolean capturing;
-    private int unfinished;
-    /**
-     * How many of the operations, and of their bytes, are from the log after a restart, and do not count until the next
-     * checkpoint.
-     */
-    private int recovered;
+    private int calls;
 
-    private long recoveredBytes;
+    /** By how much the state has grown with each operation when its size was last measured. */
+    private long growthBytes;
 
-    ServiceState(boolean stateful) {
-        this.stateful = stateful;
+    /** The last index at which an operator has accepted a replay. Objects from before that have another state. */
+    private long forkIndex;
+
+    /** Creates the state of a service that has no checkpoint yet. */
+    ServiceState(long history) {
+        checkpoint = Checkpoint.of(0, history, 0, List.of());
     }
 
-    /** Whether the state is complete up to the last entry of the log. */
-    boolean isCurrent() {
-        return current;
-    }
-
-    /** The last checkpoint. The array is never modified. */
-    byte[] checkpoint() {
+    Checkpoint checkpoint() {
         return checkpoint;
+    }
+
+    boolean hasCheckpoint() {
+        return checkpoint.through() > 0;
+    }
+
+    Optional<Incoming> incoming() {
+        return incoming;
     }
 
     List<ServiceOperation> operations() {
         return new ArrayList<>(operations);
     }
 
-    Optional<ObjectExecutor> executor() {
-        return executor;
+    int operationCount() {
+        return operations.size();
     }
 
-    /** True if the object has executed all its calls. */
-    boolean isIdle() {
-        return executor.isPresent() && unfinished == 0;
+    long operationBytes() {
+        return operationBytes;
     }
 
-    void begin(byte[] state, List<ServiceOperation> since) {
-        drop();
-        current = true;
-        checkpoint = state;
-        since.forEach(this::append);
+    /** The {@link ServiceOperation#history()} of the last operation. */
+    long history() {
+        return operations.isEmpty()
+                ? checkpoint.history()
+                : operations.getLast().history();
     }
 
-    /** Discards the state. */
-    void drop() {
-        detach();
-        current = false;
-        checkpoint = NOTHING;
-        operations.clear();
-        operationBytes = 0;
-        recovered = 0;
-        recoveredBytes = 0;
-    }
-
-    void attach(ObjectExecutor next) {
-        executor = Optional.of(next);
-        unfinished += (int) operations.stream().filter(ServiceOperation::call).count();
-        next.begin(stateful ? Optional.of(checkpoint) : Optional.empty(), operations());
-        compact();
-    }
-
-    void detach() {
-        executor.ifPresent(ObjectExecutor::end);
-        executor = Optional.empty();
-        capturing = false;
-        unfinished = 0;
+    /** Whether an object that loads the checkpoint has to execute calls from before this index. */
+    boolean hasCallsBefore(long index) {
+        return calls > 0 && operations.getFirst().index() < index;
     }
 
     void append(ServiceOperation operation) {
-        append(operation, false, false);
+        operations.add(operation);
+        count(operation, 1);
+    }
+
+    private ServiceOperation count(ServiceOperation operation, int sign) {
+        operationBytes += (long) sign * operation.size();
+        calls += operation.isCall() ? sign : 0;
+        return operation;
+    }
+
+    long forkIndex() {
+        return forkIndex;
+    }
+
+    void fork(long index) {
+        forkIndex = index;
+    }
+
+    /** Removes the last operation. */
+    void discardLast() {
+        count(operations.removeLast(), -1);
+    }
+
+    /** Replaces the checkpoint, and drops the operations that the new checkpoint includes. */
+    void commit(long through, List<Chunk> chunks) {
+        long history = checkpoint.history();
+        long digest = checkpoint.digest();
+        int dropped = 0;
+        for (; !operations.isEmpty() && operations.getFirst().index() <= through; dropped++) {
+            ServiceOperation operation = count(operations.removeFirst(), -1);
+            history = operation.history();
+            digest = operation.digest();
+        }
+        Checkpoint next = Checkpoint.of(through, history, digest, chunks);
+        if (dropped > 0) {
+            measured(next.sizeBytes(), dropped);
+        }
+        checkpoint = next;
+        incoming = incoming.filter(partial -> partial.through() > through);
+    }
+
+    /** The state had this size after this many operations since the checkpoint. */
+    void measured(long sizeBytes, int operationCount) {
+        growthBytes = Math.max(0, sizeBytes - checkpoint.sizeBytes()) / Math.max(MIN_GROWTH_SAMPLE, operationCount);
     }
 
     /**
-     * Adds an operation from the log.
+     * Adds a chunk to the incoming checkpoint, unless it is out of order. A member holds only one incoming checkpoint
+     * of a service, which bounds its memory.
      *
-     * @param own true if this member's object has applied it already
-     * @param isBounded whether it counts for the limits. While a node applies its log after a restart, no object can
-     *     take a checkpoint
+     * @param mayReplace whether a newer checkpoint of this writer replaces the incoming checkpoint of another writer
+     * @return true if the chunk completes the checkpoint
      */
-    void append(ServiceOperation operation, boolean own, boolean isBounded) {
-        if (!current) {
-            return;
+    boolean receive(MemberId writer, CheckpointChunk chunk, boolean mayReplace) {
+        boolean begins = chunk.number() == 0
+                && chunk.through() > checkpoint.through()
+                && incoming.map(other -> mayReplace && chunk.through() > other.through())
+                        .orElse(true);
+        if (begins) {
+            incoming = Optional.of(new Incoming(writer, chunk.through(), chunk.checksum(), new ArrayList<>()));
         }
-        if (!operation.call() && operation.whole()) {
-            checkpoint = operation.bytes();
-            operations.clear();
-            operationBytes = 0;
-            recovered = 0;
-            recoveredBytes = 0;
-        } else {
-            operations.add(operation);
-            operationBytes += operation.size();
+        Incoming partial = incoming.orElse(null);
+        if (partial == null
+                || !partial.writer().equals(writer)
+                || partial.through() != chunk.through()
+                || partial.checksum() != chunk.checksum()
+                || partial.chunks().size() != chunk.number()) {
+            return false;
         }
-        if (!own) {
-            unfinished += operation.call() && executor.isPresent() ? 1 : 0;
-            executor.ifPresent(present -> present.perform(operation));
+        partial.chunks().add(chunk.chunk());
+        if (partial.chunks().size() < chunk.count()) {
+            return false;
         }
-        if (!isBounded) {
-            recovered = operations.size();
-            recoveredBytes = operationBytes;
-        }
-        if (operations.size() - recovered > Limits.OPERATIONS
-                || operationBytes - recoveredBytes > Limits.OPERATION_BYTES) {
-            drop();
-        } else {
-            compact();
-        }
+        commit(partial.through(), partial.chunks());
+        return true;
     }
 
-    private void compact() {
-        boolean full = operations.size() >= Limits.CHECKPOINT_OPERATIONS
-                || operationBytes > Math.max(Limits.CHECKPOINT_BYTES, checkpoint.length);
-        if (full && !capturing && executor.isPresent() && stateful) {
-            capturing = true;
-            executor.get().capture(operations.getLast().index());
-        }
+    /** Drops the incoming checkpoint if its writer will not complete it. */
+    void abandonIncoming(Predicate<MemberId> hasStopped) {
+        incoming = incoming.filter(partial -> !hasStopped.test(partial.writer()));
     }
 
-    /** A checkpoint of the object's state, which includes all operations up to this index. */
-    void captured(long through, byte[] state) {
-        capturing = false;
-        // A change with the whole state may have replaced the operations meanwhile.
-        if (!operations.isEmpty() && operations.getFirst().index() <= through) {
-            checkpoint = state;
-            forget(through);
-        }
+    /**
+     * Whether the operations justify a checkpoint. Only a checkpoint shows how large the state is, so a state that is
+     * expected to grow is saved more often as it approaches its limit.
+     */
+    boolean isCheckpointDue(long limitBytes) {
+        long size = checkpoint.sizeBytes();
+        long toleratedGrowth = Math.min(size / 4, Math.max((limitBytes - size) / 2, size / 32));
+        return operationBytes >= Math.max(CHECKPOINT_BYTES, size / 4)
+                || expectedGrowthBytes() >= Math.max(CHECKPOINT_BYTES, toleratedGrowth);
     }
 
-    /** The object has executed a call. */
-    void executed(long index) {
-        unfinished--;
-        if (!stateful) {
-            forget(index);
-        }
+    /** Whether so much has happened since the last checkpoint that calls have to wait for the next checkpoint. */
+    boolean isCheckpointOverdue() {
+        return Math.max(operationBytes, expectedGrowthBytes()) > checkpoint.sizeBytes() / 2 + BACKLOG_BYTES;
     }
 
-    private void forget(long through) {
-        recovered = 0;
-        recoveredBytes = 0;
-        while (!operations.isEmpty() && operations.getFirst().index() <= through) {
-            operationBytes -= operations.removeFirst().size();
+    private long expectedGrowthBytes() {
+        return growthBytes * operations.size();
+    }
+
+    /** How much memory a call is expected to take, as an operation or in the object. */
+    long costBytes(ServiceCall call) {
+        return Math.max(call.request().remaining() + ServiceOperation.OVERHEAD_BYTES, growthBytes);
+    }
+
+    /** What the state takes from the memory budget; see {@link ServiceMemory}. */
+    long chargedBytes() {
+        return checkpoint.sizeBytes() + Math.max(checkpoint.sizeBytes() / 2, operationBytes);
+    }
+
+    /** Returns a copy that later entries don't change. It shares all bytes with this state. */
+    ServiceState copy() {
+        ServiceState copy = new ServiceState(0);
+        copy.checkpoint = checkpoint;
+        copy.operations.addAll(operations);
+        copy.growthBytes = growthBytes;
+        copy.forkIndex = forkIndex;
+        copy.incoming = incoming.map(
+                each -> new Incoming(each.writer(), each.through(), each.checksum(), List.copyOf(each.chunks())));
+        return copy;
+    }
+
+    void writeTo(ByteStreamWriter out, long confirmedIndex) throws IOException {
+        checkpoint.writeTo(out);
+        out.fields().putLong(growthBytes).putLong(forkIndex).putFlag(incoming.isPresent());
+        if (incoming.isPresent()) {
+            Incoming partial = incoming.get();
+            out.putSection(new ByteWriter()
+                    .putId(partial.writer())
+                    .putLong(partial.through())
+                    .putInt(partial.checksum())
+                    .buffer());
+            Chunk.write(out, partial.chunks());
         }
+        ServiceOperation.write(out, operations(), confirmedIndex);
+    }
+
+    void restore(ByteStreamReader in) throws IOException {
+        checkpoint = Checkpoint.read(in);
+        growthBytes = in.fields(Long.BYTES).getLong(0, Long.MAX_VALUE);
+        forkIndex = in.fields(Long.BYTES).getLong();
+        if (in.fields(1).getFlag()) {
+            ByteReader header = in.getSection(Limits.NAME_BYTES);
+            incoming = Optional.of(new Incoming(header.getId(), header.getLong(), header.getInt(), Chunk.read(in)));
+        }
+        ServiceOperation.read(in).forEach(this::append);
     }
 }

@@ -44,6 +44,11 @@ final class ServicesApi implements Services, ServiceInvoker {
     private final Group group;
     private final LocalRegistry registry;
 
+    /** The asynchronous calls that wait for this node to join the group. */
+    private final SequentialExecutor earlyCalls = new SequentialExecutor();
+
+    private volatile @Nullable CompletableFuture<?> joined;
+
     ServicesApi(Group group, LocalRegistry registry) {
         this.group = group;
         this.registry = registry;
@@ -96,6 +101,35 @@ final class ServicesApi implements Services, ServiceInvoker {
 
     private static NotExecutedException left() {
         return new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "this node has left the group");
+    }
+
+    @Override
+    public CompletableFuture<Void> checkpoint(String name) {
+        checkName(name);
+        Optional<ServicesStateMachine> at = registry.serving();
+        if (at.isEmpty()) {
+            return CallbackFuture.failed(notYet());
+        }
+        PendingCall caller = new PendingCall(name, "", at.get().context().future(), false);
+        at.get().checkpoint(caller);
+        return caller.result().thenAccept(done -> {});
+    }
+
+    @Override
+    public CompletableFuture<ServiceInfo> acceptReplay(String name) {
+        checkName(name);
+        Optional<ServicesStateMachine> at = registry.serving();
+        if (at.isEmpty()) {
+            return CallbackFuture.failed(notYet());
+        }
+        PendingCall caller = new PendingCall(name, "", at.get().context().future(), false);
+        at.get().acceptReplay(caller);
+        return caller.result().thenCompose(accepted -> ready(name));
+    }
+
+    @Override
+    public boolean hasLeft() {
+        return group.state() == Group.State.LEFT;
     }
 
     @Override
@@ -227,7 +261,8 @@ final class ServicesApi implements Services, ServiceInvoker {
             return failed(Outcome.Reason.REFUSED, nested.get());
         }
         Optional<ServicesStateMachine> at = registry.serving();
-        if (at.isEmpty()) {
+        boolean isEarly = !blocks && (earlyCalls.size() > 0 || !joined().isDone());
+        if (at.isEmpty() && !isEarly) {
             registry.counters().refused.increment();
             return CallbackFuture.failed(notYet());
         } else if (encoding.isEmpty()) {
@@ -246,6 +281,9 @@ final class ServicesApi implements Services, ServiceInvoker {
             return CallbackFuture.failed(e);
         }
         registry.counters().calls.increment();
+        if (isEarly) {
+            return submitWhenJoined(invocation.service(), encoding.get().name(), request);
+        }
         // A blocking call does not complete on the callback thread, so a callback may wait for it.
         CompletableFuture<ByteBuffer> answer =
                 blocks ? new CallbackFuture<>(() -> {}) : at.get().context().future();
@@ -254,6 +292,30 @@ final class ServicesApi implements Services, ServiceInvoker {
             outer.or(() -> suspectedCaller(invocation.service())).ifPresent(call -> call.mayWaitFor(caller));
         }
         at.get().submit(caller, encoding.get().name(), request);
+        return caller.result();
+    }
+
+    private CompletableFuture<?> joined() {
+        CompletableFuture<?> known = joined;
+        if (known == null) {
+            // The group can't be asked yet when this object is created.
+            known = group.joined();
+            joined = known;
+        }
+        return known;
+    }
+
+    private CompletableFuture<ByteBuffer> submitWhenJoined(String service, String encoding, byte[] request) {
+        if (earlyCalls.size() >= Limits.UNCONFIRMED_CALLS) {
+            return failed(Outcome.Reason.BUSY, "too many calls are waiting for this node to join; try again later");
+        }
+        PendingCall caller = new PendingCall(service, "", joined().newIncompleteFuture(), false);
+        earlyCalls.post(
+                () -> registry.serving()
+                        .ifPresentOrElse(
+                                machine -> machine.submit(caller, encoding, request),
+                                () -> caller.result().completeExceptionally(notYet())),
+                next -> joined().whenComplete((view, failure) -> next.run()));
         return caller.result();
     }
 
@@ -301,7 +363,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         all.put("services.calls", counters.calls.toString());
         all.put("services.mismatches", counters.mismatches.toString());
         all.put("services.failures", counters.failures.toString());
-        all.put("services.fetched", counters.fetched.toString());
+        all.put("services.checkpoints", counters.checkpoints.toString());
         all.put("services.founded", counters.founded.toString());
         all.put("services.malformed", counters.malformed.toString());
         all.put("services.objects", String.valueOf(registry.names().size()));

@@ -3,7 +3,11 @@ package org.consort.services.machine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +15,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
 import org.consort.ConsortException;
 import org.consort.Delivery;
 import org.consort.Member;
@@ -34,50 +40,75 @@ import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ServiceCall;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state machine of the model: passes log entries to the services that they are for, and results to the
  * callers at this member. Group's thread, except where a method says otherwise.
  *
- * <p>Some things may never happen: a submission may not be ordered, and a donor may not send its state. While anything
- * is pending, the machine checks twice a second and tries again.
+ * <p>While a replica waits for its turn or for its next try, the machine ticks twice a second.
  */
 final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
-    private static final long RECONCILE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long RECONCILE = 1;
+    private static final long TICK = 1;
     private static final long RESEND = 2;
     private static final long WATCH = 3;
+    private static final long REPEAT = 4;
 
     /** A message of a service's algorithm that was not ordered. */
-    private record UnsentMessage(ReplicatedService service, long generation, ByteBuffer message) {}
+    private record UnsentMessage(ReplicatedService service, ByteBuffer message) {}
 
     private final LocalRegistry registry;
     private final Map<String, ReplicatedService> services = new ConcurrentSkipListMap<>();
-    private final Map<String, ReplicaRegistration> registrations = new TreeMap<>();
-    private final Map<Long, PendingCall> awaiting = new TreeMap<>();
+    private final Departures departures = new Departures(this);
+    private final ReadOnlyCalls reads = new ReadOnlyCalls(this);
+    private final ServiceMemory memory;
+    private final Map<String, LocalReplica> localReplicas = new HashMap<>();
+    private final Set<LocalReplica> ticking = new LinkedHashSet<>();
     private final Set<RegisteredObject> busy = new LinkedHashSet<>();
-    private final ObjectStateOffers offers;
+
+    /** The tasks that end the waits of repeated calls. All waits are equally long, so the oldest task is due first. */
+    private final Deque<Runnable> repeatTimeouts = new ArrayDeque<>();
+
+    /** The requests that wait for the group's thread, which drops them if this machine stops. */
+    private final Set<PendingCall> localRequests = ConcurrentHashMap.newKeySet();
+
     private List<UnsentMessage> unsent = new ArrayList<>();
+    private Optional<View> view = Optional.empty();
     private List<MemberId> present = List.of();
     private long index;
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private final AtomicBoolean notificationScheduled = new AtomicBoolean();
     private volatile boolean joined;
-    private boolean armed;
+    private boolean isTickScheduled;
 
     ServicesStateMachine(StateMachineContext context, LocalRegistry registry) {
         super(context, registry.counters());
         this.registry = registry;
-        this.offers = new ObjectStateOffers(context, this::arm);
+        this.memory = new ServiceMemory(context.memory());
     }
 
     ServiceCounters counters() {
         return registry.counters();
+    }
+
+    ServiceMemory memory() {
+        return memory;
+    }
+
+    Departures departures() {
+        return departures;
+    }
+
+    ReadOnlyCalls reads() {
+        return reads;
+    }
+
+    View view() {
+        return view.orElseThrow();
     }
 
     /** The members of the group. */
@@ -89,14 +120,6 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         return serves() && present.contains(self());
     }
 
-    /**
-     * Whether an event of the log concerns the state that this node keeps: that of this member or, while the node
-     * applies its log after a restart, that of its previous incarnation.
-     */
-    boolean isLocal(MemberId member) {
-        return member.equals(self()) || !isMember() && member.name().equals(self().name());
-    }
-
     /** Index of the last log event. */
     long index() {
         return index;
@@ -106,12 +129,17 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         return registry.registered(name);
     }
 
+    /** Any thread. */
     Optional<ReplicatedService> service(String name) {
         return Optional.ofNullable(services.get(name));
     }
 
-    ReplicaRegistration registration(String name) {
-        return registrations.computeIfAbsent(name, n -> new ReplicaRegistration(this, n));
+    Collection<ReplicatedService> services() {
+        return services.values();
+    }
+
+    LocalReplica localReplica(String name) {
+        return localReplicas.computeIfAbsent(name, key -> new LocalReplica(this, key));
     }
 
     /** The present services, as users see them. Any thread. */
@@ -131,37 +159,67 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     protected ByteBuffer execute(Entry entry, ByteReader in) {
         registry.reaches(this, entry);
         index = entry.index();
-        return switch (in.getByte()) {
+        int kind = in.getByte();
+        switch (kind) {
             case EntryCodec.CALL -> call(entry, "", in);
             case EntryCodec.CALL_ONCE -> call(entry, in.getText(Limits.NAME_BYTES), in);
-            case EntryCodec.RESULT -> {
+            case EntryCodec.RESULT ->
                 service(in.getText(Limits.NAME_BYTES))
                         .ifPresent(service -> service.published(in.getLong(), in.getRest(Limits.RESULT_BYTES)));
-                yield NOTHING;
+            case EntryCodec.REPLICATE -> replicate(entry.sender(), ReplicaRequest.read(in));
+            case EntryCodec.SERVE, EntryCodec.RETIRE -> changeRole(entry.sender(), kind, in);
+            case EntryCodec.REMOVE -> {
+                return remove(in.getText(Limits.NAME_BYTES));
             }
-            case EntryCodec.REPLICATE -> replicate(entry, ReplicaRequest.read(in));
-            case EntryCodec.RETIRE -> {
-                Optional<ReplicatedService> service = service(in.getText(Limits.NAME_BYTES));
-                boolean keeps = in.getByte() == 1;
-                service.ifPresent(s -> s.retire(entry.sender(), keeps, index));
-                service.ifPresent(this::removeIfEnded);
-                yield NOTHING;
+            case EntryCodec.CHECKPOINT -> checkpoint(entry, in.getText(Limits.NAME_BYTES), in.getLong());
+            case EntryCodec.LEAVE -> {
+                boolean blocksGroup = in.getFlag();
+                if (present.contains(entry.sender())) {
+                    departures.announced(entry.sender(), blocksGroup);
+                }
             }
-            case EntryCodec.REMOVE -> remove(in.getText(Limits.NAME_BYTES));
-            case EntryCodec.STATE -> {
-                ObjectStateChunk chunk = ObjectStateChunk.read(in);
-                service(chunk.service()).ifPresent(service -> service.chunk(entry.sender(), chunk, index));
-                yield NOTHING;
-            }
-            case EntryCodec.REPLICA_MESSAGE -> {
+            case EntryCodec.REPLICA_MESSAGE, EntryCodec.VOTES, EntryCodec.CHUNK, EntryCodec.CHECKPOINT_FAILED -> {
                 Optional<ReplicatedService> service = service(in.getText(Limits.NAME_BYTES));
                 long generation = in.getLong();
-                service.filter(s -> s.generation() == generation)
-                        .ifPresent(s -> s.onReplicaMessage(entry.sender(), in, index));
-                yield NOTHING;
+                service.filter(found -> found.generation() == generation)
+                        .ifPresent(found -> fromReplica(found, entry.sender(), kind, in));
             }
             default -> throw new MalformedException("an entry of an unknown kind");
-        };
+        }
+        return NOTHING;
+    }
+
+    private void fromReplica(ReplicatedService service, MemberId sender, int kind, ByteReader in) {
+        if (kind == EntryCodec.REPLICA_MESSAGE) {
+            service.onReplicaMessage(sender, in, index);
+            return;
+        } else if (kind == EntryCodec.VOTES) {
+            service.voted(sender, in.getList(Limits.UNCONFIRMED_CALLS, Vote::read));
+            return;
+        }
+        Optional<LocalReplica> own = Optional.of(localReplica(service.name())).filter(local -> sender.equals(self()));
+        own.ifPresent(LocalReplica::checkpointEntryOrdered);
+        if (kind == EntryCodec.CHUNK) {
+            service.chunk(sender, CheckpointChunk.read(in));
+        } else {
+            own.ifPresent(local -> local.conditions().failureReported());
+            service.checkpointFailed(sender, in.getText(4 * Limits.REASON_CHARS), in.getCounter());
+        }
+    }
+
+    private void changeRole(MemberId sender, int kind, ByteReader in) {
+        String name = in.getText(Limits.NAME_BYTES);
+        Optional<ReplicatedService> service = service(name);
+        if (kind == EntryCodec.SERVE) {
+            service.ifPresent(found -> found.serve(sender, in.getLong(), in.getFlag(), index));
+        } else {
+            service.ifPresent(found -> found.retire(sender, Retirement.read(in), index));
+        }
+        if (sender.equals(self())) {
+            localReplica(name).ordered();
+        }
+        service.ifPresent(ReplicatedService::settle);
+        service.ifPresentOrElse(this::removeIfEnded, () -> changed(name));
     }
 
     @Override
@@ -174,82 +232,118 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         if (service == null) {
             return Responses.notExecuted(Outcome.Reason.NO_SUCH_TARGET, "there is no service '" + name + "'");
         }
-        List<MemberId> users = service.replicas().all().stream()
-                .filter(replica -> !replica.is(Role.DORMANT))
-                .map(Replica::member)
-                .toList();
+        List<MemberId> users =
+                service.replicas().all().stream().map(Replica::member).toList();
         if (!users.isEmpty()) {
             return Responses.notExecuted(
                     Outcome.Reason.REFUSED,
                     "service '" + name + "' has objects on " + users + ": close their registrations first");
         }
-        remove(service);
+        remove(service, "service '" + name + "' was removed");
+        changed(name);
         return NOTHING;
     }
 
-    private void remove(ReplicatedService service) {
-        String name = service.descriptor().name();
-        service.ids().giveUpAll();
-        service.state().drop();
-        services.remove(name);
-        registration(name).changed();
+    private void remove(ReplicatedService service, String why) {
+        service.end(why);
+        service.releaseMemory();
+        services.remove(service.name());
+        localReplica(service.name()).conditions().clearState();
         notifyListeners();
     }
 
     /**
      * An endpoint ends with its only object. Its name belongs to one run of one framework, so it would otherwise stay
-     * forever.
+     * forever. A service whose founder has not saved a state ends too.
      */
     private void removeIfEnded(ReplicatedService service) {
-        String name = service.descriptor().name();
-        if (name.startsWith(ServiceSpec.ENDPOINT_PREFIX)
-                && !service.descriptor().stateful()
-                && service.replicas().isEmpty()) {
-            lostAll(name, "the service was withdrawn");
-            remove(service);
-            if (registered(name).isEmpty()) {
-                registrations.remove(name);
-            }
+        if (service.canBeFounded()
+                && (service.descriptor().stateful() || service.name().startsWith(ServiceSpec.ENDPOINT_PREFIX))) {
+            remove(service, "the service was withdrawn");
+            changed(service.name());
         }
     }
 
-    private ByteBuffer call(Entry entry, String id, ByteReader in) {
+    private void call(Entry entry, String id, ByteReader in) {
         long token = in.getLong();
-        String service = in.getText(Limits.NAME_BYTES);
+        String name = in.getText(Limits.NAME_BYTES);
         String encoding = in.getText(Limits.NAME_BYTES);
-        ReplicatedService replicatedService = services.get(service);
-        if (replicatedService == null) {
-            return refused(entry, token, noSuchService(service));
-        }
         ServiceCall call =
                 new ServiceCall(index, entry.sender(), ByteBuffer.wrap(in.getRest(ServiceCall.MAX_REQUEST_BYTES)));
+        Optional<PendingCall> caller = caller(entry, token);
+        ReplicatedService service = services.get(name);
+        if (service == null) {
+            refuse(caller, noSuchService(name));
+            return;
+        }
         int checksum = id.isEmpty() ? 0 : CallIds.checksum(call.request());
         Optional<CallIds.Call> first =
-                id.isEmpty() ? Optional.empty() : replicatedService.ids().byId(id);
+                id.isEmpty() ? Optional.empty() : service.ids().byId(id);
         if (first.isPresent() && first.get().checksum != checksum) {
-            return refused(
-                    entry,
-                    token,
+            refuse(
+                    caller,
                     new EntryCodec.Refusal(
                             Outcome.Reason.REFUSED,
                             "the ID '" + id
                                     + "' belongs to a call with another method or other arguments: repeat a call exactly as it was, and use a new ID only for a new call"));
         } else if (first.isPresent()) {
-            if (entry.isLocal()) {
-                registry.callers().take(token).ifPresent(caller -> replicatedService.repeat(first.get(), caller));
+            caller.ifPresent(waiting -> service.repeat(first.get(), waiting));
+        } else {
+            service.call(call, encoding).ifPresentOrElse(why -> refuse(caller, why), () -> {
+                if (!id.isEmpty()) {
+                    service.ids().add(id, index, checksum);
+                }
+                caller.ifPresent(waiting -> service.await(index, waiting));
+            });
+        }
+    }
+
+    /** Takes over the caller of an entry, if the caller is at this member. */
+    private Optional<PendingCall> caller(Entry entry, long token) {
+        return entry.isLocal() ? registry.callers().take(token) : Optional.empty();
+    }
+
+    private void checkpoint(Entry entry, String name, long token) {
+        Optional<PendingCall> caller = caller(entry, token);
+        service(name)
+                .ifPresentOrElse(
+                        service -> service.requestCheckpoint(caller), () -> refuse(caller, noSuchService(name)));
+    }
+
+    /** Asks for a checkpoint. Any thread. */
+    void checkpoint(PendingCall caller) {
+        order(caller, token -> EntryCodec.checkpoint(caller.service(), token));
+    }
+
+    /** See {@link org.consort.service.Services#acceptReplay}. Any thread. */
+    void acceptReplay(PendingCall caller) {
+        localRequests.add(caller);
+        context().execute(() -> {
+            if (!localRequests.remove(caller)) {
+                return;
+            } else if (service(caller.service()).isPresent()
+                    && localReplica(caller.service()).acceptReplay()) {
+                answer(caller, new byte[0]);
+            } else {
+                fail(
+                        caller,
+                        new NotExecutedException(
+                                Outcome.Reason.REFUSED,
+                                "this node has no object of service '" + caller.service()
+                                        + "' that is waiting because its replay differs"));
             }
-            return NOTHING;
+        });
+        if (stopped.isDone()) {
+            failLocalRequests();
         }
-        Optional<EntryCodec.Refusal> refusal = replicatedService.call(call, encoding);
-        if (refusal.isPresent()) {
-            return refused(entry, token, refusal.get());
-        } else if (!id.isEmpty()) {
-            replicatedService.ids().add(id, index, checksum);
+    }
+
+    private void failLocalRequests() {
+        for (PendingCall caller : localRequests) {
+            if (localRequests.remove(caller)) {
+                fail(caller, new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "this member has stopped"));
+            }
         }
-        if (entry.isLocal()) {
-            registry.callers().take(token).ifPresent(caller -> awaiting.put(index, caller));
-        }
-        return NOTHING;
     }
 
     private static EntryCodec.Refusal noSuchService(String service) {
@@ -265,9 +359,9 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         Optional<RegisteredObject> awaited = registered(caller.service())
                 .filter(object -> object.isAwaited() || !object.live().isDone() && !isServedElsewhere(object.name()));
         if (awaited.isEmpty()) {
-            order(caller, encoding, request);
-        } else if (!awaited.get().whenLive(() -> order(caller, encoding, request), stopped)) {
-            failCall(
+            route(caller, encoding, request);
+        } else if (!awaited.get().whenLive(() -> route(caller, encoding, request), stopped)) {
+            fail(
                     caller,
                     new NotExecutedException(
                             Outcome.Reason.BUSY,
@@ -283,10 +377,22 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                         replica.role() == Role.READY && !replica.member().equals(self()));
     }
 
-    private void order(PendingCall caller, String encoding, byte[] request) {
+    private void route(PendingCall caller, String encoding, byte[] request) {
+        Runnable throughLog = () -> order(caller, token -> EntryCodec.call(token, caller, encoding, request));
+        boolean isRead = reads.call(
+                caller,
+                encoding,
+                request,
+                result -> result.ifPresentOrElse(bytes -> answer(caller, ServiceOperation.copy(bytes)), throughLog));
+        if (!isRead) {
+            throughLog.run();
+        }
+    }
+
+    private void order(PendingCall caller, LongFunction<ByteBuffer> entry) {
         long token = registry.callers().add(caller);
         context()
-                .submit(EntryCodec.call(token, caller, encoding, request), Delivery.ATOMIC)
+                .submit(entry.apply(token), Delivery.ATOMIC)
                 // If the call is in the log, the state machine has taken over the pending call.
                 .thenAccept(outcome -> registry.callers()
                         .take(token)
@@ -304,38 +410,43 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                 : new OutcomeUnknownException(outcome.toString());
     }
 
-    private ByteBuffer refused(Entry entry, long token, EntryCodec.Refusal why) {
-        if (entry.isLocal()) {
-            registry.callers()
-                    .take(token)
-                    .ifPresent(caller -> failCall(caller, new NotExecutedException(why.reason(), why.detail())));
-        }
-        return NOTHING;
+    private void refuse(Optional<PendingCall> caller, EntryCodec.Refusal why) {
+        caller.ifPresent(waiting -> fail(waiting, new NotExecutedException(why.reason(), why.detail())));
     }
 
-    private ByteBuffer replicate(Entry entry, ReplicaRequest request) {
+    private void replicate(MemberId member, ReplicaRequest request) {
         String name = request.descriptor().name();
-        ReplicatedService service = services.get(name);
-        if (service == null) {
-            if (!request.object() || !request.founds()) {
-                return Responses.waiting();
-            } else if (services.size() >= Limits.SERVICES) {
-                return Responses.notExecuted(
-                        Outcome.Reason.REFUSED,
-                        "the group already has the maximum of " + Limits.SERVICES
-                                + " services: use another group for more");
-            }
-        }
         if (registry.algorithm(request.descriptor().algorithm()).isEmpty()) {
             context().eject(self(), missingAlgorithmReason(request.descriptor()));
-            return NOTHING;
+            return;
         }
-        if (service == null) {
-            service = new ReplicatedService(
-                    this, request.descriptor(), algorithm(request.descriptor().algorithm()));
-            services.put(name, service);
+        Optional<String> refusal;
+        if (!services.containsKey(name) && services.size() >= Limits.SERVICES) {
+            refusal = Optional.of("the group already has the maximum of " + Limits.SERVICES
+                    + " services: use another group for more");
+        } else {
+            refusal = service(name)
+                    .filter(known -> !known.canBeFounded())
+                    .orElseGet(() -> found(member, request.descriptor()))
+                    .replicate(member, request, index);
         }
-        return service.replicate(entry.sender(), request, index);
+        if (member.equals(self())) {
+            localReplica(name).ordered();
+            refusal.ifPresent(localReplica(name)::refused);
+        }
+        service(name).ifPresentOrElse(ReplicatedService::settle, () -> changed(name));
+    }
+
+    private ReplicatedService found(MemberId founder, ServiceDescriptor descriptor) {
+        long history = ServiceOperation.history(founder.incarnation(), index, NOTHING);
+        ReplicatedService service = new ReplicatedService(this, descriptor, index, new ServiceState(history));
+        service(descriptor.name()).ifPresent(old -> {
+            remove(old, "all members that knew the result of the call are gone");
+            service.inheritIds(old);
+        });
+        services.put(descriptor.name(), service);
+        counters().founded.increment();
+        return service;
     }
 
     private String missingAlgorithmReason(ServiceDescriptor descriptor) {
@@ -349,23 +460,26 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     }
 
     @Override
-    public void viewChanged(View view) {
+    public void viewChanged(View next) {
         enter();
-        registry.reaches(this, view);
+        registry.reaches(this, next);
         boolean joins = !isMember();
-        index = view.index();
-        present = view.members().stream().map(Member::id).toList();
-        services.values().forEach(service -> service.viewChanged(index));
+        // A machine's first view may be older than its state.
+        index = Math.max(index, next.index());
+        view = Optional.of(next);
+        present = next.members().stream().map(Member::id).toList();
+        departures.viewChanged();
+        services.values().forEach(ReplicatedService::viewChanged);
         services.values().forEach(this::removeIfEnded);
-        offers.retain(present);
-        if (isMember()) {
-            registry.handOver(this);
-            registry.names().forEach(name -> registration(name).reconcile());
+        departures.check();
+        if (joins) {
+            registry.names().forEach(this::changed);
         }
         if (joins && isMember()) {
             // After this event, the member's submissions are accepted.
             context().execute(() -> {
                 joined = true;
+                List.copyOf(localReplicas.keySet()).stream().sorted().forEach(this::changed);
                 notifyListeners();
             });
         }
@@ -374,23 +488,23 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     @Override
     public void alarm(long token) {
         enter();
-        if (token < 0) {
-            services.values().forEach(service -> service.ids().byIndex(-token).ifPresent(service.ids()::giveUp));
-            return;
-        }
-        if (token == WATCH) {
+        if (token == REPEAT) {
+            Optional.ofNullable(repeatTimeouts.poll()).ifPresent(Runnable::run);
+        } else if (token == WATCH) {
             checkRunningCalls();
-            return;
-        }
-        if (token == RESEND) {
+        } else if (token == RESEND) {
             List<UnsentMessage> again = unsent;
             unsent = new ArrayList<>();
-            again.forEach(each -> send(each.service(), each.generation(), each.message()));
-            return;
+            again.forEach(each -> send(each.service(), each.message()));
+        } else {
+            isTickScheduled = false;
+            List<LocalReplica> due = List.copyOf(ticking);
+            ticking.clear();
+            due.forEach(LocalReplica::tick);
+            if (departures.tick()) {
+                scheduleTick();
+            }
         }
-        armed = false;
-        List.copyOf(registrations.values()).forEach(ReplicaRegistration::tick);
-        offers.resubmit();
     }
 
     /** Checks an object for a stalled call once a second, until it has nothing to do. */
@@ -401,65 +515,72 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     }
 
     private void checkRunningCalls() {
-        busy.removeIf(object -> object.executor().size() == 0);
         for (RegisteredObject object : busy) {
-            object.invoker().running().ifPresent(call -> call.tick(caller -> timeOut(caller, call)));
+            Optional<RunningCall> running = object.invoker().running();
+            running.ifPresent(call -> call.tick(caller -> timeOut(caller, call)));
+            String stall = running.filter(call -> call.isOverdue() && !object.isClosed())
+                    .map(RunningCall::why)
+                    .orElse("");
+            Optional.ofNullable(localReplicas.get(object.name()))
+                    .ifPresent(local -> local.conditions().showStall(stall));
         }
+        busy.removeIf(object ->
+                object.executor().size() == 0 && object.invoker().running().isEmpty());
         if (!busy.isEmpty()) {
             context().callAfter(WATCH_NANOS, WATCH);
         }
     }
 
     private void timeOut(PendingCall caller, RunningCall stalled) {
-        failCall(
+        fail(
                 caller,
                 new OutcomeUnknownException(
                         "service '" + caller.service() + "' did not answer in time; " + stalled.why()));
     }
 
-    /** Something is pending: schedules the next check in half a second. */
-    void arm() {
-        if (!armed && isMember()) {
-            armed = true;
-            context().callAfter(RECONCILE_NANOS, RECONCILE);
-        }
+    /** Calls {@link LocalReplica#tick} within half a second. */
+    void tickLater(LocalReplica replica) {
+        ticking.add(replica);
+        scheduleTick();
     }
 
-    ObjectStateOffers offers() {
-        return offers;
+    private void scheduleTick() {
+        if (!isTickScheduled) {
+            isTickScheduled = true;
+            context().callAfter(TICK_NANOS, TICK);
+        }
     }
 
     /** An object was registered under this name, or its registration was closed. */
     void changed(String name) {
         if (serves()) {
-            registration(name).changed();
+            LocalReplica replica = localReplica(name);
+            replica.reconcile();
+            if (replica.isUnused()) {
+                replica.conditions().showStall("");
+                localReplicas.remove(name);
+                ticking.remove(replica);
+            }
         }
     }
 
     /** Submits a message of an algorithm, and repeats it until it is ordered. */
     void send(ReplicatedService service, ByteBuffer message) {
-        send(service, service.generation(), message);
-    }
-
-    private void send(ReplicatedService service, long generation, ByteBuffer message) {
-        boolean live = service.replica(self())
-                .filter(replica -> replica.is(Role.READY))
-                .isPresent();
-        if (!live || service.generation() != generation) {
+        if (!service.serving().contains(self())) {
             return;
         }
         context()
-                .submit(EntryCodec.replicaMessage(service.descriptor().name(), generation, message), Delivery.ATOMIC)
+                .submit(EntryCodec.replicaMessage(service.name(), service.generation(), message), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.NotExecuted<?> no) {
-                        context().execute(() -> submissionFailed(new UnsentMessage(service, generation, message), no));
+                        context().execute(() -> submissionFailed(new UnsentMessage(service, message), no));
                     }
                 });
     }
 
     private void submissionFailed(UnsentMessage one, Outcome.NotExecuted<?> why) {
         if (why.reason() == Outcome.Reason.TOO_LARGE) {
-            one.service().submissionFailed("its state change is too large for the group: " + why.detail());
+            localReplica(one.service().name()).attached().ifPresent(object -> object.attemptRefused(why.exception()));
         } else {
             unsent.add(one);
             if (unsent.size() == 1) {
@@ -468,50 +589,26 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         }
     }
 
-    /** Completes the pending call, if its caller is at this member. */
-    void answer(long call, ByteBuffer result) {
-        PendingCall caller = awaiting.remove(call);
-        if (caller != null) {
-            answer(caller, ServiceOperation.copy(result));
-        }
-    }
-
+    /** Completes a call. Any thread. */
     void answer(PendingCall caller, byte[] result) {
         run(caller, () -> caller.result().complete(ByteBuffer.wrap(result)));
     }
 
-    /**
-     * Limits the wait for the result of a repeated call, which no member may have any more. The timer's token is the
-     * negated index.
-     */
-    void limitWait(CallIds.Call call) {
-        context().callAfter(REPEAT_NANOS, -call.index);
+    /** Limits the wait for the result of a repeated call, which no member may have any more. */
+    void limitWait(Runnable giveUp) {
+        repeatTimeouts.add(giveUp);
+        context().callAfter(REPEAT_NANOS, REPEAT);
     }
 
     /** Ends a repeated call. */
     void resultUnknown(PendingCall caller) {
-        failCall(
+        fail(
                 caller,
                 new OutcomeUnknownException(
                         "a call with this ID was accepted before. It is still running, or its result is no longer kept. Do not repeat it with a new ID"));
     }
 
-    void lost(long call, String why) {
-        PendingCall caller = awaiting.remove(call);
-        if (caller != null) {
-            failCall(caller, new OutcomeUnknownException(why));
-        }
-    }
-
-    void lostAll(String service, String why) {
-        for (Map.Entry<Long, PendingCall> each : List.copyOf(awaiting.entrySet())) {
-            if (each.getValue().service().equals(service)) {
-                lost(each.getKey(), why);
-            }
-        }
-    }
-
-    private void failCall(PendingCall caller, ConsortException failure) {
+    void fail(PendingCall caller, ConsortException failure) {
         if (failure instanceof NotExecutedException) {
             registry.counters().refused.increment();
         } else {
@@ -551,40 +648,50 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     @Override
     public boolean isAwaited() {
-        return !awaiting.isEmpty();
+        return services.values().stream().anyMatch(ReplicatedService::isAwaited);
+    }
+
+    @Override
+    public CompletableFuture<?> prepareToLeave() {
+        if (!joined
+                || services.values().stream()
+                        .noneMatch(service -> service.descriptor().replaysCalls())) {
+            return CompletableFuture.completedFuture(true);
+        }
+        context().execute(() -> {
+            departures.request();
+            scheduleTick();
+        });
+        return departures.mayLeave();
     }
 
     @Override
     public void stop() {
-        release();
         stopped.complete(true);
+        release();
+        reads.stop();
+        departures.stop();
+        failLocalRequests();
     }
 
     private void release() {
-        for (long call : List.copyOf(awaiting.keySet())) {
-            lost(call, "this member stopped before the result of the call was known");
-        }
-        services.values().forEach(service -> {
-            service.ids().giveUpAll();
-            service.state().detach();
-        });
+        services.values()
+                .forEach(service -> service.end("this member stopped before the result of the call was known"));
+        localReplicas.values().forEach(LocalReplica::stop);
     }
 
     @Override
     protected Snapshot capture() {
-        return StateSnapshot.of(services.values());
+        return StateSnapshot.of(index, services.values(), departures.save());
     }
 
     @Override
     protected SavedServices read(InputStream in) throws IOException {
-        return SavedServices.read(in, descriptor -> {
-            @Nullable
-            ReplicationAlgorithm algorithm =
-                    registry.algorithm(descriptor.algorithm()).orElse(null);
-            if (algorithm == null) {
+        return SavedServices.read(in, (descriptor, generation, state) -> {
+            if (registry.algorithm(descriptor.algorithm()).isEmpty()) {
                 throw new IOException(missingAlgorithmReason(descriptor));
             }
-            return new ReplicatedService(this, descriptor, algorithm);
+            return new ReplicatedService(this, descriptor, generation, state);
         });
     }
 
@@ -592,13 +699,16 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     protected void begin(Optional<SavedServices> restored) {
         restored.ifPresent(saved -> {
             release();
+            services.values().forEach(ReplicatedService::releaseMemory);
             services.clear();
-            registrations.clear();
-            offers.clear();
+            localReplicas.clear();
+            ticking.clear();
             unsent.clear();
-            saved.services()
-                    .forEach(service -> services.put(service.descriptor().name(), service));
+            index = saved.index();
+            departures.restore(saved.leaving());
+            saved.services().forEach(service -> services.put(service.name(), service));
         });
+        memory.charge(0);
         registry.serve(this);
     }
 }

@@ -6,61 +6,50 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.consort.MemberId;
 import org.consort.models.ByteStreamWriter;
 import org.consort.models.SnapshotFormat;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 
 /**
- * Writes all services as they were at one index: their replicas, the states of their algorithms, and this member's
- * {@linkplain ServiceState states}. It does not need the objects, because a checkpoint and the operations since are
- * bytes that never change. {@link SavedServices} reads it.
+ * Writes all services as they were at one index. It does not need the objects, because a checkpoint and the operations
+ * since are bytes that never change. {@link SavedServices} reads it.
+ *
+ * @param index the last log event that the machine has applied
+ * @param leaving see {@link Departures}
  */
-record StateSnapshot(List<Part> parts) implements Snapshot {
+record StateSnapshot(long index, List<Part> parts, Map<MemberId, Boolean> leaving) implements Snapshot {
 
-    static final SnapshotFormat FORMAT = new SnapshotFormat(ServicesFactory.NAME, 0x43535633);
+    static final SnapshotFormat FORMAT = new SnapshotFormat(ServicesFactory.NAME, 0x43535634);
 
     /** One service. */
-    record Part(
-            byte[] replicated,
-            boolean current,
-            byte[] checkpoint,
-            List<ServiceOperation> operations,
-            Map<Long, byte[]> results) {}
+    record Part(ServiceState state, long confirmedIndex, byte[] rest, Map<Long, byte[]> results) {}
 
-    static StateSnapshot of(Collection<ReplicatedService> services) {
+    static StateSnapshot of(long index, Collection<ReplicatedService> services, Map<MemberId, Boolean> leaving) {
         List<Part> parts = new ArrayList<>();
         for (ReplicatedService service : services) {
-            ServiceState state = service.state();
+            ByteWriter rest = new ByteWriter();
+            service.descriptor().writeTo(rest);
+            service.save(rest.putLong(service.generation()));
             parts.add(new Part(
-                    replicated(service),
-                    state.isCurrent(),
-                    state.checkpoint(),
-                    state.operations(),
+                    service.state().copy(),
+                    service.votes().confirmedIndex(),
+                    rest.toBytes(),
                     service.ids().results()));
         }
-        return new StateSnapshot(parts);
-    }
-
-    private static byte[] replicated(ReplicatedService service) {
-        ByteWriter out = new ByteWriter();
-        service.descriptor().writeTo(out);
-        out.putLong(service.generation());
-        out.putLong(service.history());
-        out.putLong(service.calls());
-        out.putInt(service.replicas().all().size());
-        for (Replica replica : service.replicas().all()) {
-            replica.writeTo(out);
-        }
-        service.ids().write(out);
-        service.methods().save(out);
-        service.replication().save(out);
-        return out.toBytes();
+        return new StateSnapshot(index, parts, leaving);
     }
 
     @Override
     public void writeTo(OutputStream stream) throws IOException {
         FORMAT.write(stream, out -> {
+            out.fields().putLong(index);
+            out.putSection(new ByteWriter()
+                    .putList(
+                            leaving.entrySet(),
+                            (to, each) -> to.putId(each.getKey()).putFlag(each.getValue()))
+                    .buffer());
             out.fields().putInt(parts.size());
             for (Part part : parts) {
                 write(out, part);
@@ -69,19 +58,12 @@ record StateSnapshot(List<Part> parts) implements Snapshot {
     }
 
     private static void write(ByteStreamWriter out, Part part) throws IOException {
-        out.putBytes(part.replicated());
+        part.state().writeTo(out, part.confirmedIndex());
+        out.putBytes(part.rest());
         out.fields().putInt(part.results().size());
         for (Map.Entry<Long, byte[]> result : part.results().entrySet()) {
             out.fields().putLong(result.getKey());
             out.putBytes(result.getValue());
-        }
-        out.fields().putFlag(part.current());
-        if (part.current()) {
-            out.putBytes(part.checkpoint());
-            out.fields().putInt(part.operations().size());
-            for (ServiceOperation operation : part.operations()) {
-                operation.writeTo(out);
-            }
         }
     }
 }

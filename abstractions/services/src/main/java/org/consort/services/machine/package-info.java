@@ -1,6 +1,6 @@
 /**
- * The state machine of replicated services. It decides which members replicate a service, transfers the state to those
- * that lack it, and completes the callers' futures. How calls are executed is up to the service's
+ * The state machine of replicated services. It decides which members replicate a service, keeps the state as
+ * checkpoints and operations, and completes the callers' futures. How calls are executed is up to the service's
  * {@link org.consort.spi.replication.Replication}.
  *
  * <p>Read {@link org.consort.services.machine.ServicesStateMachine} first, then

@@ -24,8 +24,7 @@ import org.osgi.framework.ServiceReference;
  * @param type its interface
  * @param object the service object
  */
-record ExportedService(
-        Class<?> type, Object object, String group, String name, String algorithm, Map<String, Boolean> flags) {
+record ExportedService(Class<?> type, Object object, String group, String name, String algorithm, boolean stateless) {
 
     private static final String EXPORTED = "service.exported.";
     static final String INTERFACES = EXPORTED + "interfaces";
@@ -36,7 +35,6 @@ record ExportedService(
     static final String GROUP = "consort.group";
     static final String NAME = "consort.service";
     static final String STATELESS = "consort.service.stateless";
-    static final String RESULTS = "consort.service.results";
 
     /** The properties that the framework sets for each service. */
     private static final Set<String> OF_FRAMEWORK =
@@ -73,19 +71,13 @@ record ExportedService(
         checkIntents(object, properties);
         Class<?> type = type(object, properties);
         Object name = properties.apply(NAME);
-        String results = String.valueOf(properties.apply(RESULTS));
-        if (!List.of("null", "reported", "compared").contains(results)) {
-            throw notExported(object, RESULTS + " is '" + results + "'; it must be reported or compared");
-        }
         return new ExportedService(
                 type,
                 object,
                 group.toString(),
                 name == null ? defaultName(object, type) : name.toString(),
                 algorithm,
-                Map.of(
-                        STATELESS, "true".equals(String.valueOf(properties.apply(STATELESS))),
-                        RESULTS, results.equals("compared")));
+                "true".equals(String.valueOf(properties.apply(STATELESS))));
     }
 
     /**
@@ -103,8 +95,7 @@ record ExportedService(
         for (Class<?> type : exported(object, properties)) {
             String name = ServiceSpec.ENDPOINT_PREFIX + id + "."
                     + Integer.toHexString(type.getName().hashCode());
-            endpoints.add(
-                    new ExportedService(type, object, group, name, ServiceSpec.HOT_STANDBY, Map.of(STATELESS, true)));
+            endpoints.add(new ExportedService(type, object, group, name, ServiceSpec.HOT_STANDBY, true));
         }
         if (endpoints.isEmpty()) {
             throw notExported(object, INTERFACES + " names none of the interfaces with which it is registered");
@@ -142,11 +133,8 @@ record ExportedService(
     private <T> Registration register(Services services, Class<T> as, Map<String, Object> properties) {
         ServiceBuilder<T> builder =
                 services.replicate(as, name, as.cast(object)).properties(properties);
-        if (flags.getOrDefault(STATELESS, false)) {
+        if (stateless) {
             builder = builder.stateless();
-        }
-        if (flags.getOrDefault(RESULTS, false)) {
-            builder = builder.ejectOnMismatch();
         }
         return builder.using(algorithm);
     }

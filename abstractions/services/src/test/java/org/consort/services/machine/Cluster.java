@@ -1,16 +1,23 @@
 package org.consort.services.machine;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
+import org.consort.Group.Condition.Kind;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.service.Services;
+import org.consort.spi.model.MemoryBudget;
 import org.consort.spi.model.Model;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.testkit.abstraction.ClusterNode;
@@ -25,6 +32,16 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     private final Map<String, Model> running = new HashMap<>();
 
     private final Map<MemberId, ConcurrentMap<String, Object>> shared = new HashMap<>();
+
+    /** The share of the budget that all members have for the services. */
+    long stateLimitBytes = MemoryBudget.NOMINAL.stateLimitBytes();
+
+    private final MemoryBudget budget = new MemoryBudget() {
+        @Override
+        public long stateLimitBytes() {
+            return stateLimitBytes;
+        }
+    };
 
     Cluster(int members) {
         super(members);
@@ -43,6 +60,17 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         running.put(name, excluded.model);
         join();
         settle();
+    }
+
+    /** Stops a node gracefully. */
+    void leave(int node) {
+        settled(nodes.get(node).machine.prepareToLeave());
+        crash(node);
+    }
+
+    /** Settles the cluster, and returns the exception with which a future has failed by then. */
+    Throwable failure(CompletableFuture<?> future) {
+        return assertThrows(CompletionException.class, () -> settled(future)).getCause();
     }
 
     Services at(int node) {
@@ -76,6 +104,28 @@ final class Cluster extends ModelCluster<Cluster.Node> {
                     group ->
                             Optional.ofNullable(running.remove(member.name())).orElseGet(() -> newModel(group, member)),
                     ServicesStateMachine.class);
+        }
+
+        /** Runs the tasks of the group's thread and of the workers. */
+        void settleWithoutCallbacks() {
+            while (!tasks().isEmpty() || !work().isEmpty()) {
+                (tasks().isEmpty() ? work() : tasks()).remove(0).run();
+            }
+        }
+
+        /** The kinds of the conditions that are raised here. */
+        List<Kind> kinds() {
+            return conditions().values().stream().map(Group.Condition::kind).toList();
+        }
+
+        /** The messages of the conditions that are raised here. */
+        String messages() {
+            return conditions().values().toString();
+        }
+
+        @Override
+        public MemoryBudget memory() {
+            return budget;
         }
 
         Services services() {

@@ -176,6 +176,7 @@ class ObjectLifecycleTest {
         cluster.nodes.get(0).settle();
         while (cluster.orderNext()) {
             // The callback thread is busy meanwhile.
+            cluster.nodes.get(0).settleWithoutCallbacks();
         }
         cluster.settle();
         assertEquals(100, heard.get(heard.size() - 1));
@@ -273,7 +274,7 @@ class ObjectLifecycleTest {
         add(cluster, 0, "before");
         registration.close();
         cluster.settle();
-        assertEquals(List.of(Role.READY, Role.DORMANT), roles(cluster));
+        assertEquals(List.of(Role.READY), roles(cluster));
         assertEquals(2, add(cluster, 0, "meanwhile"));
         PlainNotesService.Growing again = new PlainNotesService.Growing();
         replicate(cluster, 0, again, algorithm);
@@ -356,7 +357,7 @@ class ObjectLifecycleTest {
         assertEquals(loads, notes.loads);
         second.close();
         cluster.settle();
-        assertEquals(List.of(Role.READY, Role.DORMANT), roles(cluster));
+        assertEquals(List.of(Role.READY), roles(cluster));
     }
 
     @Test
@@ -393,7 +394,6 @@ class ObjectLifecycleTest {
         cluster.settle();
         assertEquals(30, first.texts.size());
         assertEquals(first.texts, joiner.texts);
-        assertEquals(0, cluster.nodes.get(2).machine.counters().fetched.sum(), "it had it from the group's snapshot");
     }
 
     @ParameterizedTest
@@ -426,7 +426,7 @@ class ObjectLifecycleTest {
         PlainNotesService.Growing slow = new PlainNotesService.Growing();
         replicate(cluster, 0, fast, "active");
         replicate(cluster, 1, slow, "active");
-        for (int i = 0; i < 9_000; i++) {
+        for (int i = 0; i < 14_000; i++) {
             cluster.at(0).proxy(NotesService.class, "ledger").addLater("t" + i);
             cluster.nodes.get(0).settle();
             // The other member's worker threads do not run.
@@ -434,13 +434,13 @@ class ObjectLifecycleTest {
                 cluster.nodes.get(0).settle();
             }
         }
-        assertEquals(2, cluster.nodes.get(1).machine.counters().fetched.sum(), "once to begin with, and once more");
+        assertEquals(List.of(Role.READY), roles(cluster));
         cluster.settle();
         cluster.tick(3);
         add(cluster, 1, "last");
-        assertEquals(9_001, fast.texts.size());
+        assertEquals(14_001, fast.texts.size());
         assertEquals(fast.texts, slow.texts);
-        assertTrue(slow.executed < 9_001, slow.executed + " executed there");
+        assertTrue(slow.executed < 14_001, slow.executed + " executed there");
         assertEquals(List.of(Role.READY, Role.READY), roles(cluster));
     }
 
@@ -462,7 +462,7 @@ class ObjectLifecycleTest {
         cluster.tick(3);
         assertTrue(cluster.at(1).list().get("ledger").detail().contains("no space"));
         assertEquals(2, add(cluster, 1, "b"));
-        assertEquals(List.of(Role.READY, Role.DORMANT), roles(cluster));
+        assertEquals(List.of(Role.READY), roles(cluster));
     }
 
     @Test

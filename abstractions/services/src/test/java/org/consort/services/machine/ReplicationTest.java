@@ -221,10 +221,9 @@ class ReplicationTest {
         long index = cluster.nodes.get(0).machine.index();
         // It loses the role of the primary for a moment.
         cluster.nodes.forEach(node -> {
-            node.machine
-                    .service("ledger")
-                    .orElseThrow()
-                    .retire(cluster.nodes.get(0).member.id(), true, index + 1);
+            ReplicatedService service = node.machine.service("ledger").orElseThrow();
+            service.retire(cluster.nodes.get(0).member.id(), Retirement.WITHDRAWN, index + 1);
+            service.settle();
         });
         cluster.nodes.get(0).settle();
         cluster.settle();
@@ -251,9 +250,6 @@ class ReplicationTest {
         ServiceInvocationException other =
                 assertInstanceOf(ServiceInvocationException.class, failure(cluster, fail(proxy, "otherwise")));
         assertEquals(IllegalStateException.class.getName(), other.type());
-        ServiceInvocationException error =
-                assertInstanceOf(ServiceInvocationException.class, failure(cluster, fail(proxy, "memory")));
-        assertEquals(OutOfMemoryError.class.getName(), error.type());
         assertEquals(1, cluster.settled(proxy.addLater("it serves on")));
     }
 
@@ -318,31 +314,6 @@ class ReplicationTest {
                 calls.stream().filter(call -> !call.isCompletedExceptionally()).count();
         assertEquals(5_000, done + refused);
         assertEquals(done, objects.get(0).texts.size());
-    }
-
-    @Test
-    void a_member_whose_results_differ_is_found() {
-        Cluster cluster = new Cluster(3);
-        for (int i = 0; i < 3; i++) {
-            objects.add(new PlainNotesService() {
-                @Override
-                public int add(String text) {
-                    return super.add(text) + mark.length();
-                }
-            });
-            cluster.at(i)
-                    .replicate(NotesService.class, "ledger", objects.get(i))
-                    .ejectOnMismatch()
-                    .active();
-            cluster.settle();
-        }
-        objects.get(1).mark = "!";
-        for (int i = 0; i < 128; i++) {
-            cluster.settled(add(cluster, 0, "t" + i));
-        }
-        assertEquals(1, cluster.at(0).list().get("ledger").mismatches());
-        cluster.nodes.forEach(
-                node -> assertEquals(List.of(cluster.nodes.get(1).member.id()), node.ejected()));
     }
 
     @ParameterizedTest

@@ -6,9 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consort.service.Services;
+import org.consort.services.machine.Retirement.Cause;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.abstraction.AbstractionContract;
 import org.consort.testkit.sim.SeededRandom;
@@ -37,27 +40,38 @@ class ServicesContractTest extends AbstractionContract {
         String name = "s" + random.between(1, 3);
         String algorithm = random.chance(0.5) ? "active" : "hot-standby";
         byte[] bytes = ("v" + random.any()).getBytes(StandardCharsets.UTF_8);
-        ServiceDescriptor descriptor = new ServiceDescriptor(
-                name, algorithm, "plain", random.chance(0.8), random.chance(0.5), List.of("java.lang.Runnable"));
+        ServiceDescriptor descriptor =
+                new ServiceDescriptor(name, algorithm, "plain", random.chance(0.7), List.of("java.lang.Runnable"));
         long generation = random.between(2, 12);
-        return switch (random.below(10)) {
+        long index = random.between(2, 60);
+        return switch (random.below(16)) {
             case 0, 1, 2 ->
                 EntryCodec.replicate(new ReplicaRequest(
                         descriptor,
-                        random.chance(0.8),
-                        random.chance(0.3),
-                        random.chance(0.6),
-                        generation,
+                        random.chance(0.5),
                         ServiceProperties.of(Map.of("number", random.below(3))),
-                        random.chance(0.5) ? Map.of("run()", random.below(2)) : Map.of(),
-                        random.chance(0.5) ? bytes : new byte[0]));
-            case 3 -> EntryCodec.retire(name, random.chance(0.5));
-            case 4 ->
-                EntryCodec.state(
-                        new ObjectStateChunk(name, random.between(2, 60), random.below(2), random.chance(0.5), bytes));
-            case 5, 6 -> EntryCodec.replicaMessage(name, generation, replicaMessage(random, bytes));
+                        new OfferedMethods(
+                                Map.of("run()", new OfferedMethods.Method(random.below(8) / 7, false)),
+                                Set.of(random.below(2)))));
+            case 3 -> EntryCodec.retire(name, new Retirement(random.pick(List.of(Cause.values())), "why"));
+            case 4, 5 ->
+                EntryCodec.chunk(
+                        name,
+                        generation,
+                        new CheckpointChunk(index, 0, random.below(2), random.below(2) + 1, Chunk.uncompressed(bytes)));
+            case 6 -> EntryCodec.replicaMessage(name, generation, replicaMessage(random, bytes));
             case 7 -> ByteBuffer.wrap(bytes);
-            default -> EntryCodec.call(random.any(), name, "plain", bytes);
+            case 8 -> EntryCodec.serve(name, generation, random.chance(0.2));
+            case 9 -> EntryCodec.votes(name, generation, List.of(new Vote(index, 0, random.below(2))));
+            case 10 -> EntryCodec.checkpoint(name, random.any());
+            case 11 -> EntryCodec.checkpointFailed(name, generation, random.chance(0.5) ? "why" : "", index);
+            case 12 -> EntryCodec.leave(random.chance(0.2));
+            default ->
+                EntryCodec.call(
+                        random.any(),
+                        name,
+                        "plain",
+                        new MethodName("run()", "").writeTo(new ByteWriter()).toBytes());
         };
     }
 

@@ -185,20 +185,14 @@ class StateContinuityTest {
     }
 
     @Test
-    void a_service_whose_state_is_gone_begins_again_only_after_it_is_removed() {
+    void a_member_without_an_object_keeps_the_state_when_the_only_replica_crashes() {
         replicate(0, NotesService.class, notes);
-        add("lost");
+        add("kept");
         cluster.crash(0);
+
         replicate(0, NotesService.class, new PlainNotesService());
-        CompletableFuture<Integer> waiting = proxy().addLater("refused");
-        cluster.tick(10);
 
-        assertFails("no member has the state", waiting);
-        assertFails("no member has the state", cluster.at(0).ready("s"));
-
-        cluster.settled(cluster.at(0).remove("s"));
-        cluster.settled(cluster.at(0).ready("s"));
-        assertEquals(1, add("first"));
+        assertEquals(2, add("next"));
     }
 
     @Test
@@ -254,19 +248,28 @@ class StateContinuityTest {
     }
 
     @Test
-    void an_object_that_could_not_replay_the_calls_is_refused_by_name() {
+    void a_method_can_be_retired_or_changed_after_a_checkpoint() {
+        Registration first = replicate(0, Cents.class);
+        cluster.settled(cluster.at(0).proxy(Cents.class, "s").book(List.of(1L)));
+        first.close();
+
+        Registration second = replicate(0, Euros.class);
+        cluster.settled(cluster.at(0).proxy(Euros.class, "s").book(List.of(1.5)));
+        second.close();
+        replicate(0, Old.class);
+
+        cluster.settled(cluster.at(0).ready("s"));
+        assertFails("has no method 'book", cluster.at(0).proxy(Cents.class, "s").book(List.of(1L)));
+    }
+
+    @Test
+    void an_object_that_lacks_a_method_of_the_replay_names_the_method() {
         replicate(0, Cents.class);
         cluster.settled(cluster.at(0).proxy(Cents.class, "s").book(List.of(1L)));
-        cluster.join();
+        cluster.crash(0);
 
-        replicate(1, Euros.class);
-        replicate(2, Old.class);
-
-        assertFails("parameters of book(", cluster.at(1).ready("s"));
-        assertFails("book(java.util.List) is missing", cluster.at(2).ready("s"));
-
-        cluster.replace(0, next -> {});
         replicate(0, Old.class);
-        assertFails("is missing", cluster.at(0).ready("s"));
+
+        assertFails("has no method book(java.util.List)", cluster.at(0).ready("s"));
     }
 }

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.consort.ConsortException;
 import org.consort.service.ServiceInfo;
@@ -31,6 +32,17 @@ final class ServiceHandlers {
         String columns = "services: service=name replication=algorithm replicas inactive calls mismatches detail";
         return List.of(
                 new Command("service list", "List the replicated services", "GET ~/services").prints(columns),
+                new Command(
+                                "service checkpoint NAME",
+                                "Save a service's state in the log",
+                                "POST ~/service-checkpoints/{NAME}")
+                        .prints(columns),
+                new Command(
+                                "service accept-replay NAME [--force]",
+                                "Let this node's replica serve although its replay differs",
+                                "POST ~/service-replays/{NAME}")
+                        .destroys("the results that callers of '{NAME}' got since its last checkpoint")
+                        .prints(columns),
                 new Command("service remove NAME [--force]", "Delete a service's state", "DELETE ~/services/{NAME}")
                         .destroys("the state of '{NAME}'")
                         .prints(columns));
@@ -42,7 +54,17 @@ final class ServiceHandlers {
                 Route.get(SERVICES + "/{service}", ServiceHandlers::describe),
                 Route.of("POST", SERVICES + "/{service}/{method}", ServiceHandlers::call)
                         .query("id"),
-                Route.of("DELETE", SERVICES + "/{service}", ServiceHandlers::remove)
+                Route.of(
+                                "POST",
+                                "/v1/groups/{group}/service-checkpoints/{service}",
+                                request -> change(request, Services::checkpoint))
+                        .localOnly(),
+                Route.of(
+                                "POST",
+                                "/v1/groups/{group}/service-replays/{service}",
+                                request -> change(request, Services::acceptReplay))
+                        .localOnly(),
+                Route.of("DELETE", SERVICES + "/{service}", request -> change(request, Services::remove))
                         .localOnly());
     }
 
@@ -77,10 +99,12 @@ final class ServiceHandlers {
         return facts;
     }
 
-    private static ApiResponse remove(ApiRequest request) throws InterruptedException {
+    private static ApiResponse change(ApiRequest request, BiFunction<Services, String, CompletableFuture<?>> action)
+            throws InterruptedException {
         Services services = request.model(Services.class);
         Outcomes.done(
-                request, () -> services.remove(request.variable("service")).thenApply(removed -> true));
+                request,
+                () -> action.apply(services, request.variable("service")).thenApply(done -> true));
         return list(request);
     }
 

@@ -106,7 +106,7 @@ class InventoryTest {
     }
 
     @Test
-    void a_replica_without_an_object_is_inactive() throws Exception {
+    void a_withdrawn_replica_is_no_longer_listed() throws Exception {
         Services b = consort.group("b").get(Services.class);
         Services c = consort.group("c").get(Services.class);
         b.replicate(Runnable.class, "ping", new Stateless()).active();
@@ -117,7 +117,7 @@ class InventoryTest {
         await("services", "[{name=ping, calls=1, detail=, inactive=[], replicas=[b, c], replication=active}]");
 
         registration.close();
-        await("services", "[{name=ping, calls=1, detail=, inactive=[c], replicas=[b], replication=active}]");
+        await("services", "[{name=ping, calls=1, detail=, inactive=[], replicas=[b], replication=active}]");
     }
 
     private static final class Stateless implements Runnable, Replicated {

@@ -1,0 +1,287 @@
+package org.consort.services.machine;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.consort.spi.replication.ServiceCall;
+import org.consort.spi.replication.SpeculativeResult;
+import org.consort.spi.replication.StateChange;
+
+/**
+ * This member's object while it follows a service: from the checkpoint that it loads until it is withdrawn or fails.
+ * Group's thread.
+ *
+ * <p>An object runs ahead of what the group has confirmed. So everything that it produces waits in one queue: a result
+ * until the replicas have agreed on it, and a read or a checkpoint until everything before it is confirmed. Nobody ever
+ * sees a state that the group may still reject.
+ */
+final class AttachedObject implements ObjectExecutor.Listener {
+
+    /** An object is given up if it has this many operations to apply that are older than the last checkpoint. */
+    private static final int LAG_OPERATIONS = 2 * Limits.UNCONFIRMED_CALLS;
+
+    private static final long LAG_BYTES = 2L * Limits.UNCONFIRMED_BYTES;
+    private static final int PENDING_READS = 1 << 12;
+    private static final long PENDING_READ_BYTES = 16 << 20;
+
+    /** Something that the object has produced, and what to do with it when it is confirmed. */
+    private record Output(BooleanSupplier isConfirmed, Runnable release) {}
+
+    private final ReplicatedService service;
+    private final LocalReplica owner;
+    private final RegisteredObject registered;
+    private final ObjectExecutor executor;
+    private final Deque<Output> outputs = new ArrayDeque<>();
+    private final List<Vote> unsentVotes = new ArrayList<>();
+    private final Set<Consumer<Optional<ByteBuffer>>> reads = new LinkedHashSet<>();
+    private long readBytes;
+    private int pendingOperations;
+    private long pendingBytes;
+    private boolean hasBegun;
+    private boolean hasCaughtUp;
+    private boolean isVoting;
+    private boolean isOver;
+
+    /** The calls of the attempt whose outcome is on its way to the log. */
+    private List<ServiceCall> attemptedCalls = List.of();
+
+    /** The index of the last attempt whose outcome is in the log. */
+    private long orderedAttempt;
+
+    /** The index of the last attempt that has left the queue. */
+    private long releasedAttempt;
+
+    AttachedObject(ReplicatedService service, LocalReplica owner, RegisteredObject registered) {
+        this.service = service;
+        this.owner = owner;
+        this.registered = registered;
+        this.executor = new ObjectExecutor(registered, service.machine().context(), this);
+    }
+
+    ObjectExecutor executor() {
+        return executor;
+    }
+
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+
+    /** Whether the object has applied all operations, and all its results are confirmed. */
+    boolean isIdle() {
+        return hasCaughtUp && pendingOperations == 0;
+    }
+
+    /** Whether all results that the object has produced are confirmed. */
+    boolean isConfirmed() {
+        return outputs.isEmpty();
+    }
+
+    /** Whether the log still lacks some of this object's votes. */
+    boolean isVoting() {
+        return isVoting;
+    }
+
+    /** Loads the service's state into the object. */
+    void begin(boolean acceptsMismatches) {
+        hasBegun = true;
+        pendingOperations = service.state().operationCount();
+        pendingBytes = service.state().operationBytes();
+        executor.begin(service.state().checkpoint(), service.state().operations(), acceptsMismatches);
+        service.machine().watch(registered);
+    }
+
+    void end() {
+        isOver = true;
+        executor.end();
+        registered.onClose(Optional::empty);
+        outputs.clear();
+        List<Consumer<Optional<ByteBuffer>>> unanswered = List.copyOf(reads);
+        reads.clear();
+        unanswered.forEach(then -> then.accept(Optional.empty()));
+    }
+
+    // ---- what the log asks of the object
+
+    /** @param whole the new checkpoint, if the operation contains the whole state */
+    void perform(ServiceOperation operation, Optional<Checkpoint> whole) {
+        if (!hasBegun) {
+            return;
+        }
+        pendingOperations++;
+        pendingBytes += operation.size();
+        if (whole.isPresent()) {
+            executor.replace(operation, whole.get());
+        } else {
+            executor.perform(operation);
+        }
+        service.machine().watch(registered);
+        if (pendingOperations > service.state().operationCount() + LAG_OPERATIONS
+                || pendingBytes > service.state().operationBytes() + LAG_BYTES + 2L * StateChange.MAX_BYTES) {
+            owner.failed(
+                    "keep up with the other replicas",
+                    new IllegalStateException("it is " + pendingOperations + " calls behind"));
+        }
+    }
+
+    void attempt(List<ServiceCall> calls) {
+        executor.attempt(calls);
+        service.machine().watch(registered);
+    }
+
+    /** The outcome of an attempt of this member is in the log. Returns true if this object has made the attempt. */
+    boolean attemptOrdered(long index) {
+        if (attemptedCalls.isEmpty()) {
+            return false;
+        }
+        attemptedCalls = List.of();
+        orderedAttempt = index;
+        return true;
+    }
+
+    /** The log does not accept the outcome of the attempt. */
+    void attemptRefused(Throwable cause) {
+        attemptFailed(attemptedCalls, cause);
+    }
+
+    /** Executes a read-only call. The result is empty if this object can't answer it. */
+    void read(byte[] request, Consumer<Optional<ByteBuffer>> then) {
+        if (reads.size() >= PENDING_READS || readBytes > PENDING_READ_BYTES) {
+            then.accept(Optional.empty());
+            return;
+        }
+        reads.add(then);
+        readBytes += request.length;
+        executor.read(
+                request,
+                result -> whenConfirmed(() -> {
+                    reads.remove(then);
+                    readBytes -= request.length;
+                    then.accept(Optional.of(result));
+                }));
+        service.machine().watch(registered);
+    }
+
+    /** Saves the state after all operations that are in the log now. */
+    void save(long limitBytes, boolean mayBeTooLarge, Consumer<ObjectExecutor.Saved> then) {
+        long index = service.machine().index();
+        executor.save(
+                limitBytes,
+                mayBeTooLarge,
+                // The state also includes an attempt that had no index yet when the save was requested.
+                saved -> whenConfirmed(() -> then.accept(
+                        new ObjectExecutor.Saved(Math.max(index, releasedAttempt), saved.state(), saved.failure()))));
+    }
+
+    // ---- what the object reports
+
+    @Override
+    public void caughtUp() {
+        hasCaughtUp = true;
+        owner.reconcile();
+    }
+
+    @Override
+    public void executed(ServiceOperation call, Optional<ByteBuffer> result, Optional<Vote> vote) {
+        if (!call.isConfirmed()) {
+            vote.ifPresent(unsentVotes::add);
+            sendVotes();
+        }
+        outputs.add(new Output(call::isConfirmed, () -> {
+            if (vote.isPresent() && call.contradicts(vote.get().digest())) {
+                failed("execute a call", new ResultMismatchException(call, result));
+            } else {
+                finished(call);
+                service.executed(call.asCall(), result);
+            }
+        }));
+        release();
+    }
+
+    @Override
+    public void applied(ServiceOperation change) {
+        finished(change);
+    }
+
+    private void finished(ServiceOperation operation) {
+        pendingOperations--;
+        pendingBytes -= operation.size();
+    }
+
+    @Override
+    public void attempted(SpeculativeResult attempt) {
+        attemptedCalls = attempt.calls();
+        outputs.add(new Output(() -> orderedAttempt > releasedAttempt, () -> releasedAttempt = orderedAttempt));
+        owner.changeSaved(attempt.change());
+        service.replication().attempted(attempt);
+    }
+
+    /** Gives the calls an outcome without any change, so that the next primary does not fail in the same way. */
+    @Override
+    public void attemptFailed(List<ServiceCall> calls, Throwable cause) {
+        if (!calls.isEmpty()) {
+            ByteBuffer result = ResultCodec.thrown(
+                    cause instanceof Error ? cause : new IllegalStateException(LocalReplica.whyUndone(cause)));
+            service.replication()
+                    .attempted(new SpeculativeResult(
+                            calls,
+                            calls.stream().map(call -> result.duplicate()).toList(),
+                            StateChange.NONE));
+        }
+        if (cause instanceof Error || calls.isEmpty()) {
+            failed("execute a call", cause);
+        } else {
+            owner.changeFailed(cause);
+        }
+    }
+
+    @Override
+    public void failed(String what, Throwable cause) {
+        owner.failed(what, cause);
+    }
+
+    // ---- confirmation
+
+    private void whenConfirmed(Runnable task) {
+        outputs.add(new Output(() -> true, task));
+        release();
+    }
+
+    /** Passes on everything that is confirmed by now. */
+    void release() {
+        while (!isOver && !outputs.isEmpty() && outputs.getFirst().isConfirmed().getAsBoolean()) {
+            outputs.removeFirst().release().run();
+        }
+    }
+
+    /** This member's last votes are in the log. */
+    void votesOrdered() {
+        isVoting = false;
+        sendVotes();
+    }
+
+    /** One entry is under way at a time, so the votes of concurrent calls share an entry. */
+    private void sendVotes() {
+        if (isVoting || isOver) {
+            return;
+        }
+        unsentVotes.removeIf(vote -> vote.call() <= service.votes().confirmedIndex());
+        if (!unsentVotes.isEmpty()) {
+            isVoting = true;
+            service.machine()
+                    .context()
+                    .submitUntilOrdered(EntryCodec.votes(service.name(), service.generation(), unsentVotes));
+            unsentVotes.clear();
+        }
+    }
+}

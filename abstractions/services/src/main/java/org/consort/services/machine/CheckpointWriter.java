@@ -1,0 +1,220 @@
+package org.consort.services.machine;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.consort.MemberId;
+import org.consort.service.ServiceInfo.Role;
+import org.consort.services.machine.CheckpointOutput.SavedState;
+import org.consort.spi.model.StateMachineContext;
+
+/**
+ * This member's part in the checkpoints of one service: it has the object save its state when a checkpoint is due, and
+ * writes the chunks to the log. Group's thread.
+ *
+ * <p>The longest-serving replica writes the checkpoint, because during a rolling update it runs the oldest release,
+ * whose format all other releases can read. The next replica takes over after a failure, or if no chunk arrives in
+ * time.
+ */
+final class CheckpointWriter {
+
+    /** The number of chunks that are on their way to the log at once. */
+    private static final int WINDOW = 8;
+
+    private static final int TAKEOVER_TICKS = 20;
+    private static final int MAX_RETRY_TICKS = 60;
+
+    /** A saved state that is being written. */
+    private static final class Upload {
+        final long through;
+        final SavedState state;
+        final int count;
+
+        /** The chunks that were submitted, and are not known to be part of the incoming checkpoint. */
+        final Deque<CheckpointChunk> submitted = new ArrayDeque<>();
+
+        Upload(long through, SavedState state) {
+            this.through = through;
+            this.state = state;
+            this.count = state.pieces().size();
+        }
+    }
+
+    private final ReplicatedService service;
+    private final LocalReplica owner;
+    private Optional<Upload> upload = Optional.empty();
+    private boolean isSaving;
+    private boolean isCompressing;
+    private boolean wasTooLarge;
+
+    /** The number of this member's entries that are not in the log yet. */
+    private int inFlight;
+
+    private int waitedTicks;
+    private int knownFailures;
+
+    CheckpointWriter(ReplicatedService service, LocalReplica owner) {
+        this.service = service;
+        this.owner = owner;
+    }
+
+    /** Whether this member has a saved state that the log still needs. */
+    boolean hasUpload() {
+        dropIfObsolete();
+        return upload.isPresent();
+    }
+
+    /** The object is gone, and with it any save that was requested. */
+    void reset() {
+        upload = Optional.empty();
+        isSaving = false;
+    }
+
+    /** Takes the last state of a withdrawn object. */
+    void adopt(long through, SavedState state) {
+        upload = Optional.of(new Upload(through, state));
+    }
+
+    void tick() {
+        waitedTicks++;
+    }
+
+    /** For how long the object has been asked to save its state, or 0. */
+    int savingSeconds() {
+        return isSaving ? waitedTicks / 2 : 0;
+    }
+
+    /** One of this member's entries is in the log. */
+    void ordered() {
+        inFlight = Math.max(0, inFlight - 1);
+    }
+
+    /**
+     * Takes the next step towards a checkpoint, if there is any.
+     *
+     * @return true if this member waits for its turn or for its object, and needs {@link #tick}
+     */
+    boolean advance(AttachedObject object, Role role) {
+        if (inFlight > 0 || isSaving || isCompressing) {
+            return isSaving;
+        } else if (hasUpload()) {
+            send(upload.orElseThrow());
+            return false;
+        } else if (ownIncoming().isPresent()) {
+            // An earlier version of the bundle, or an earlier object, has begun this checkpoint.
+            submit(EntryCodec.checkpointFailed(service.name(), service.generation(), "", 0));
+            return false;
+        }
+        int failures = service.failures().count();
+        boolean isDue = role != Role.SAVING && service.isCheckpointDue();
+        if (!isDue || failures != knownFailures) {
+            waitedTicks = 0;
+            knownFailures = failures;
+        }
+        List<MemberId> writers = isDue ? service.checkpointWriters() : List.of();
+        int rank = writers.indexOf(service.self());
+        if (rank < 0 || role == Role.READY && !object.hasBegun()) {
+            return false;
+        }
+        int rounds = Math.min(failures / writers.size(), Long.BYTES);
+        int delayTicks = Math.floorMod(rank - failures, writers.size()) * TAKEOVER_TICKS
+                + (rounds == 0 ? 0 : Math.min(1 << rounds, MAX_RETRY_TICKS));
+        if (waitedTicks < delayTicks) {
+            return true;
+        }
+        waitedTicks = 0;
+        isSaving = true;
+        object.save(service.checkpointLimitBytes(), wasTooLarge, this::saved);
+        return true;
+    }
+
+    private void saved(ObjectExecutor.Saved saved) {
+        if (!isSaving) {
+            return;
+        }
+        isSaving = false;
+        waitedTicks = 0;
+        wasTooLarge = saved.failure()
+                .filter(CheckpointOutput.TooLarge.class::isInstance)
+                .isPresent();
+        saved.state().ifPresent(state -> adopt(saved.through(), state));
+        saved.failure().ifPresent(this::failed);
+        owner.reconcile();
+    }
+
+    /** This member's object could not save its state. */
+    void failed(Throwable cause) {
+        if (service.state().hasCheckpoint()) {
+            String reason =
+                    cause instanceof CheckpointOutput.TooLarge ? String.valueOf(cause.getMessage()) : cause.toString();
+            owner.checkpointFailed(reason, cause);
+            long sizeBytes = cause instanceof CheckpointOutput.TooLarge large ? large.sizeBytes : 0;
+            submit(EntryCodec.checkpointFailed(service.name(), service.generation(), reason, sizeBytes));
+        } else {
+            owner.failed("save its initial state", cause);
+        }
+    }
+
+    private Optional<ServiceState.Incoming> ownIncoming() {
+        return service.state().incoming().filter(partial -> partial.writer().equals(service.self()));
+    }
+
+    private void dropIfObsolete() {
+        upload = upload.filter(own -> own.through > service.state().checkpoint().through()
+                && service.state()
+                        .incoming()
+                        .filter(other -> !other.writer().equals(service.self()))
+                        .filter(other -> other.through() >= own.through || owner.isServing())
+                        .isEmpty());
+    }
+
+    /**
+     * Entries may be reordered, and the log ignores a chunk that is out of order. So this goes back to the first gap.
+     */
+    private void send(Upload own) {
+        int received = ownIncoming()
+                .filter(partial -> partial.through() == own.through && partial.checksum() == own.state.checksum())
+                .map(partial -> partial.chunks().size())
+                .orElse(0);
+        int next = own.count - own.state.pieces().size();
+        own.submitted.removeIf(chunk -> chunk.number() < received);
+        if (next - own.submitted.size() > received
+                || received == 0 && ownIncoming().isPresent()) {
+            // The log has dropped the first chunks, or holds another checkpoint of this member.
+            upload = upload.filter(each -> next == own.submitted.size());
+            submit(EntryCodec.checkpointFailed(service.name(), service.generation(), "", 0));
+        } else if (!own.submitted.isEmpty()) {
+            own.submitted.forEach(chunk -> submit(EntryCodec.chunk(service.name(), service.generation(), chunk)));
+        } else {
+            compress(own, next);
+        }
+    }
+
+    private void compress(Upload own, int first) {
+        List<byte[]> pieces = new ArrayList<>();
+        while (pieces.size() < WINDOW && !own.state.pieces().isEmpty()) {
+            pieces.add(own.state.pieces().removeFirst());
+        }
+        isCompressing = true;
+        StateMachineContext context = service.machine().context();
+        context.work(() -> {
+            List<Chunk> chunks = pieces.stream().map(Chunk::of).toList();
+            context.execute(() -> {
+                isCompressing = false;
+                for (Chunk chunk : chunks) {
+                    int number = first + own.submitted.size();
+                    own.submitted.add(new CheckpointChunk(own.through, own.state.checksum(), number, own.count, chunk));
+                }
+                owner.reconcile();
+            });
+        });
+    }
+
+    private void submit(ByteBuffer entry) {
+        inFlight++;
+        service.machine().context().submitUntilOrdered(entry);
+    }
+}

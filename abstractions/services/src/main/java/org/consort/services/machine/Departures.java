@@ -1,0 +1,153 @@
+package org.consort.services.machine;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Group;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.VoterId;
+
+/**
+ * The members that are leaving gracefully, and this member's own leave. Group's thread.
+ *
+ * <p>A member with an {@code active} replica announces its leave in the log, and stays until a checkpoint includes the
+ * calls before that announcement. Later calls are the business of the replicas that stay. If no replica stays, or if
+ * the leave takes the majority from a durable group, nobody could write another checkpoint. Calls then pause until the
+ * member is gone, so that the checkpoint includes all calls.
+ */
+final class Departures {
+
+    /** A node whose group is blocked for this long leaves without a checkpoint. An election takes less time. */
+    private static final int BLOCKED_TICKS = 4;
+
+    private final ServicesStateMachine machine;
+
+    /** The leaving members, and for each whether its leave blocks the group. Replicated state. */
+    private final Map<MemberId, Boolean> leaving = new TreeMap<>();
+
+    private final CompletableFuture<Boolean> mayLeave = new CompletableFuture<>();
+
+    /** The services whose checkpoints this member may still have to wait for. */
+    private final Deque<ReplicatedService> awaited = new ArrayDeque<>();
+
+    private boolean isRequested;
+    private boolean isSubmitting;
+    private long announcedIndex;
+    private int blockedTicks;
+
+    Departures(ServicesStateMachine machine) {
+        this.machine = machine;
+    }
+
+    boolean isLeaving(MemberId member) {
+        return leaving.containsKey(member);
+    }
+
+    /** Whether the calls of a service with these serving replicas have to wait. */
+    boolean pause(List<MemberId> replicas) {
+        return !leaving.isEmpty()
+                && (leaving.containsValue(true) || leaving.keySet().containsAll(replicas));
+    }
+
+    /** A member has announced its leave. */
+    void announced(MemberId member, boolean blocksGroup) {
+        leaving.merge(member, blocksGroup, Boolean::logicalOr);
+        if (member.equals(machine.self())) {
+            isSubmitting = false;
+            announcedIndex = machine.index();
+        }
+        awaited.clear();
+        for (ReplicatedService service : machine.services()) {
+            if (service.descriptor().replaysCalls()) {
+                boolean isPaused = pause(service.serving());
+                if (isPaused || service.replicas().of(member).isPresent()) {
+                    service.requestCheckpointOfCalls();
+                }
+                if (isRequested
+                        && (isPaused || service.replicas().of(machine.self()).isPresent())) {
+                    awaited.add(service);
+                }
+            }
+        }
+        check();
+    }
+
+    void viewChanged() {
+        leaving.keySet().retainAll(machine.present());
+    }
+
+    /** Completes when this member may leave. Any thread. */
+    CompletableFuture<?> mayLeave() {
+        return mayLeave;
+    }
+
+    /** This member is about to leave. */
+    void request() {
+        isRequested = true;
+        check();
+    }
+
+    /** Called every half second. Returns true if it has to be called again. */
+    boolean tick() {
+        blockedTicks = machine.context().group().state() == Group.State.ACTIVE ? 0 : blockedTicks + 1;
+        check();
+        return isRequested && !mayLeave.isDone();
+    }
+
+    /** Takes the next step of this member's leave, if it is leaving. */
+    void check() {
+        if (!isRequested || mayLeave.isDone()) {
+            return;
+        }
+        List<VoterId> voters = machine.context().group().status().voters();
+        if (blockedTicks >= BLOCKED_TICKS || !machine.isMember() || 2 * count(voters, true) < voters.size()) {
+            mayLeave.complete(true);
+            return;
+        } else if (isSubmitting) {
+            return;
+        }
+        boolean blocksGroup = !voters.isEmpty() && 2 * count(voters, false) <= voters.size();
+        Boolean announced = leaving.get(machine.self());
+        if (announced == null || blocksGroup && !announced) {
+            isSubmitting = true;
+            machine.context().submitUntilOrdered(EntryCodec.leave(blocksGroup));
+            return;
+        }
+        while (!awaited.isEmpty() && !isAwaited(awaited.getFirst())) {
+            awaited.removeFirst();
+        }
+        if (awaited.isEmpty()) {
+            mayLeave.complete(true);
+        }
+    }
+
+    private boolean isAwaited(ReplicatedService service) {
+        return service.expectsCheckpointOfCallsBefore(pause(service.serving()) ? Long.MAX_VALUE : announcedIndex);
+    }
+
+    /** Counts the voters in the view, with or without those that are leaving. */
+    private long count(List<VoterId> voters, boolean withLeaving) {
+        return voters.stream()
+                .flatMap(voter -> voter.memberOf(machine.view()).stream())
+                .map(Member::id)
+                .filter(member -> withLeaving || !isLeaving(member) && !member.equals(machine.self()))
+                .count();
+    }
+
+    void stop() {
+        mayLeave.complete(true);
+    }
+
+    Map<MemberId, Boolean> save() {
+        return new TreeMap<>(leaving);
+    }
+
+    void restore(Map<MemberId, Boolean> saved) {
+        leaving.clear();
+        leaving.putAll(saved);
+    }
+}

@@ -1,0 +1,79 @@
+package org.consort.services.machine;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.consort.models.encoding.PlainEncoding;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.consort.spi.replication.ValueEncoding;
+import org.consort.spi.service.ServiceMethod;
+
+/**
+ * How a request names its method.
+ *
+ * <p>The signature contains the names of classes, which may differ between two releases. So a method that has no
+ * overload with the same number of parameters also has an alias without these names.
+ *
+ * @param signature see {@link ServiceMethod#signature}; or {@link #JSON} and the name that a JSON caller has used
+ * @param alias empty if the method has none
+ */
+record MethodName(String signature, String alias) {
+
+    /** In a JSON request, this precedes the method. Alone, it asks for the description of the service. */
+    static final String JSON = "?";
+
+    static MethodName of(ServiceMethod method, ValueEncoding encoding) {
+        // Only the plain encoding notices if the arguments have other types.
+        boolean hasAlias = encoding instanceof PlainEncoding && !method.isOverloaded();
+        return new MethodName(method.signature(), hasAlias ? shortName(method) : "");
+    }
+
+    static String shortName(ServiceMethod method) {
+        return method.method().getName() + "/" + method.parameterTypes().size();
+    }
+
+    /** The method that a request names. Its signature is empty if the request is malformed. */
+    static MethodName of(ByteBuffer request) {
+        try {
+            return read(ByteReader.of(request));
+        } catch (MalformedException e) {
+            return new MethodName("", "");
+        }
+    }
+
+    static MethodName read(ByteReader in) {
+        return new MethodName(in.getText(), in.getText());
+    }
+
+    ByteWriter writeTo(ByteWriter out) {
+        return out.putText(signature).putText(alias);
+    }
+
+    boolean isJson() {
+        return signature.startsWith(JSON);
+    }
+
+    /** The keys under which an object offers this method. */
+    List<String> keys() {
+        return alias.isEmpty() ? List.of(signature) : List.of(signature, alias);
+    }
+
+    /** Finds this method in a map whose keys are signatures and aliases. */
+    <T> Optional<T> in(Map<String, T> methods) {
+        T exact = methods.get(signature);
+        return Optional.ofNullable(exact == null ? methods.get(alias) : exact);
+    }
+
+    /** The name without the types of the parameters. */
+    String simpleName() {
+        return toString().split("\\(", 2)[0];
+    }
+
+    @Override
+    public String toString() {
+        return isJson() ? signature.substring(JSON.length()) : signature;
+    }
+}

@@ -1,0 +1,183 @@
+package org.consort.services.machine;
+
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.consort.Group.Condition;
+import org.consort.Group.Condition.Kind;
+import org.consort.service.Services;
+import org.consort.spi.model.StateMachineContext;
+import org.consort.spi.replication.StateChange;
+
+/** The conditions of one service at this node. Group's thread. */
+final class ServiceConditions {
+
+    /** A service that is smaller than this is not what fills the memory budget. */
+    private static final long NOTABLE_BYTES = 1 << 20;
+
+    /** What a condition is about. A service has at most one condition of each topic. */
+    private enum Topic {
+        REPLICA,
+        REPLAY,
+        STALL,
+        SAVE,
+        CHANGE,
+        STATE
+    }
+
+    private final StateMachineContext context;
+    private final String name;
+    private final Map<Topic, Condition> raised = new EnumMap<>(Topic.class);
+
+    /** Set until the log has this member's report of a failed checkpoint. */
+    private boolean isReportingFailure;
+
+    ServiceConditions(StateMachineContext context, String name) {
+        this.context = context;
+        this.name = name;
+    }
+
+    /** Makes the node unready while it has an object that does not serve. */
+    void showReplica(Optional<RegisteredObject> registered, boolean isServing) {
+        Optional<RegisteredObject.Failure> failure = registered.flatMap(RegisteredObject::failure);
+        if (failure.isPresent()) {
+            showFailure(failure.get());
+        } else if (!isServing && registered.filter(RegisteredObject::isStateful).isPresent()) {
+            raise(Topic.REPLICA, Kind.MODEL_STARTING, "this node's replica is loading the state", Optional.empty());
+        } else {
+            clear(Topic.REPLICA);
+        }
+    }
+
+    void showFailure(RegisteredObject.Failure failure) {
+        raise(
+                Topic.REPLICA,
+                Kind.MODEL_FAILED,
+                "this node's replica does not serve: " + failure.reason(),
+                Optional.of(failure.cause()));
+    }
+
+    void showReplay(int calls) {
+        raise(
+                Topic.REPLAY,
+                Kind.MODEL_DEGRADED,
+                "no replica could provide a fresh checkpoint, so this node's object executes " + calls
+                        + " calls again, and checks their results",
+                Optional.empty());
+    }
+
+    void clearReplay() {
+        clear(Topic.REPLAY);
+    }
+
+    /** @param why empty if no call is stalled */
+    void showStall(String why) {
+        if (why.isEmpty()) {
+            clear(Topic.STALL);
+        } else {
+            raise(Topic.STALL, Kind.MODEL_DEGRADED, why, Optional.empty());
+        }
+    }
+
+    void showSaving(int seconds) {
+        if (seconds < Services.DEFAULT_TIMEOUT.toSeconds()) {
+            clear(Topic.SAVE);
+        } else {
+            raise(
+                    Topic.SAVE,
+                    Kind.MODEL_DEGRADED,
+                    "this node's object has not saved its state within " + seconds + " s: check whether it hangs",
+                    Optional.empty());
+        }
+    }
+
+    void showChange(int bytes) {
+        if (bytes < StateChange.MAX_BYTES / 10 * 9) {
+            clear(Topic.CHANGE);
+        } else {
+            raise(
+                    Topic.CHANGE,
+                    Kind.STORE_NEARLY_FULL,
+                    "the last batch of calls has changed " + (bytes >> 20) + " MiB of state, and the limit is "
+                            + (StateChange.MAX_BYTES >> 20) + " MiB: delete data, or implement Incremental",
+                    Optional.empty());
+        }
+    }
+
+    void showChangeFailure(Throwable cause) {
+        raise(Topic.CHANGE, Kind.MODEL_DEGRADED, LocalReplica.whyUndone(cause), Optional.of(cause));
+    }
+
+    /** Ends the conditions that only an attached object can have. */
+    void clearObject() {
+        clear(Topic.CHANGE);
+        clear(Topic.REPLAY);
+    }
+
+    /** Only the member whose object has failed can log the stack trace. */
+    void showCheckpointFailure(String reason, Throwable cause) {
+        isReportingFailure = true;
+        raise(Topic.STATE, Kind.MODEL_DEGRADED, whyNoCheckpoint(reason), Optional.of(cause));
+    }
+
+    /** This member's report of a failed checkpoint is in the log. */
+    void failureReported() {
+        isReportingFailure = false;
+    }
+
+    /** Shows the problems of the state, which all members share. Returns true if they depend on the memory budget. */
+    boolean showState(ReplicatedService service) {
+        long sizeBytes = service.state().checkpoint().sizeBytes();
+        if (!service.failures().reason().isEmpty()) {
+            raise(
+                    Topic.STATE,
+                    Kind.MODEL_DEGRADED,
+                    whyNoCheckpoint(service.failures().reason()),
+                    Optional.empty());
+        } else if (isReportingFailure) {
+            return false;
+        } else if (sizeBytes >= NOTABLE_BYTES && sizeBytes >= service.budgetBytes() / 10 * 9) {
+            raise(
+                    Topic.STATE,
+                    Kind.STORE_NEARLY_FULL,
+                    "its state has " + (sizeBytes >> 20) + " MiB, and the memory budget leaves "
+                            + (service.budgetBytes() >> 20)
+                            + " MiB for it: delete data and ask for a checkpoint, or raise -Xmx on all nodes",
+                    Optional.empty());
+            return true;
+        } else {
+            clear(Topic.STATE);
+        }
+        return false;
+    }
+
+    /** The service was removed. */
+    void clearState() {
+        isReportingFailure = false;
+        clear(Topic.STATE);
+    }
+
+    static String whyNoCheckpoint(String reason) {
+        return "its checkpoint has failed: " + reason
+                + ". Until a checkpoint succeeds, each method accepts only a limited number of calls";
+    }
+
+    private void raise(Topic topic, Kind kind, String message, Optional<Throwable> cause) {
+        Condition condition = new Condition(kind, "service '" + name + "': " + message);
+        if (!condition.equals(raised.put(topic, condition))) {
+            cause.ifPresentOrElse(
+                    thrown -> context.raise(key(topic), condition, thrown), () -> context.raise(key(topic), condition));
+        }
+    }
+
+    private void clear(Topic topic) {
+        if (raised.remove(topic) != null) {
+            context.clear(key(topic));
+        }
+    }
+
+    private String key(Topic topic) {
+        return name + " " + topic.name().toLowerCase(Locale.ROOT);
+    }
+}

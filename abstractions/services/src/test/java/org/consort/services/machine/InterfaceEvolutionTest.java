@@ -1,0 +1,152 @@
+package org.consort.services.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.NotExecutedException;
+import org.consort.Registration;
+import org.consort.service.Replicated;
+import org.junit.jupiter.api.Test;
+
+/** Two releases whose records and enums differ serve together, and replace each other. */
+class InterfaceEvolutionTest {
+
+    enum OldSpeed {
+        NORMAL
+    }
+
+    record OldOrder(String item, OldSpeed speed) {}
+
+    record OldReceipt(int number, List<OldOrder> orders) {}
+
+    interface OldShop {
+        CompletableFuture<OldReceipt> place(OldOrder order);
+    }
+
+    enum Speed {
+        NORMAL,
+        EXPRESS
+    }
+
+    record Order(String item, Speed speed, Optional<String> note) {}
+
+    record Receipt(int number, List<Order> orders, String clerk) {}
+
+    interface Shop {
+        CompletableFuture<Receipt> place(Order order);
+    }
+
+    static class Counting implements Replicated {
+        int count;
+
+        @Override
+        public void save(OutputStream out) throws IOException {
+            out.write(count);
+        }
+
+        @Override
+        public void load(InputStream in) throws IOException {
+            count = in.read();
+        }
+    }
+
+    static final class FirstRelease extends Counting implements OldShop {
+        @Override
+        public CompletableFuture<OldReceipt> place(OldOrder order) {
+            return CompletableFuture.completedFuture(new OldReceipt(++count, List.of(order)));
+        }
+    }
+
+    static final class SecondRelease extends Counting implements Shop {
+        @Override
+        public CompletableFuture<Receipt> place(Order order) {
+            return CompletableFuture.completedFuture(new Receipt(++count, List.of(order), "Ann"));
+        }
+    }
+
+    private static final OldOrder OLD_ORDER = new OldOrder("tea", OldSpeed.NORMAL);
+    private static final Order WITH_NOTE = new Order("tea", Speed.NORMAL, Optional.of("green"));
+
+    private final Cluster cluster = new Cluster(2);
+    private final Registration first = start(0, OldShop.class, new FirstRelease());
+
+    private <T> Registration start(int at, Class<T> type, T object) {
+        Registration registration =
+                cluster.at(at).replicate(type, "shop", object).active();
+        cluster.settle();
+        return registration;
+    }
+
+    private <T> T proxy(Class<T> type) {
+        return cluster.at(cluster.nodes.size() - 1).proxy(type, "shop");
+    }
+
+    @Test
+    void both_releases_answer_callers_of_both_releases_without_a_mismatch() {
+        start(1, Shop.class, new SecondRelease());
+
+        assertEquals(
+                new OldReceipt(1, List.of(OLD_ORDER)),
+                cluster.settled(proxy(OldShop.class).place(OLD_ORDER)));
+        assertEquals("Ann", cluster.settled(proxy(Shop.class).place(WITH_NOTE)).clerk());
+
+        assertEquals(0, cluster.at(0).list().get("shop").mismatches());
+    }
+
+    @Test
+    void a_new_component_of_an_argument_is_empty_until_all_replicas_have_it() {
+        start(1, Shop.class, new SecondRelease());
+
+        Receipt during = cluster.settled(proxy(Shop.class).place(WITH_NOTE));
+        first.close();
+        cluster.settle();
+        Receipt after = cluster.settled(proxy(Shop.class).place(WITH_NOTE));
+
+        assertEquals(Optional.empty(), during.orders().get(0).note());
+        assertEquals(List.of(WITH_NOTE), after.orders());
+    }
+
+    @Test
+    void a_new_constant_is_refused_until_all_replicas_have_it() {
+        start(1, Shop.class, new SecondRelease());
+        Order express = new Order("tea", Speed.EXPRESS, Optional.empty());
+
+        assertInstanceOf(
+                NotExecutedException.class, cluster.failure(proxy(Shop.class).place(express)));
+        assertEquals(0, cluster.at(0).list().get("shop").mismatches());
+        first.close();
+        cluster.settle();
+
+        assertEquals(1, cluster.settled(proxy(Shop.class).place(express)).number());
+    }
+
+    @Test
+    void the_second_release_replays_the_calls_of_the_first_release_after_a_crash() {
+        cluster.settled(proxy(OldShop.class).place(OLD_ORDER));
+        cluster.join();
+        cluster.crash(0);
+
+        start(1, Shop.class, new SecondRelease());
+
+        assertEquals(2, cluster.settled(proxy(Shop.class).place(WITH_NOTE)).number());
+    }
+
+    interface Overloaded {
+        CompletableFuture<OldReceipt> place(Order order);
+
+        CompletableFuture<OldReceipt> place(Receipt receipt);
+    }
+
+    @Test
+    void an_overloaded_method_is_never_taken_for_another_overload() {
+        assertInstanceOf(
+                NotExecutedException.class,
+                cluster.failure(proxy(Overloaded.class).place(WITH_NOTE)));
+    }
+}

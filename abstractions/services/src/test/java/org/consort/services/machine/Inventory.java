@@ -1,0 +1,81 @@
+package org.consort.services.machine;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.concurrent.CompletableFuture;
+import org.consort.service.Replicated;
+
+/** A service for tests of releases and failures. */
+interface Inventory {
+
+    /** Reserves pieces, unless the order is too large for this release. */
+    CompletableFuture<Boolean> reserve(int quantity);
+
+    CompletableFuture<Integer> reserved();
+
+    CompletableFuture<Void> cancelAll();
+
+    /** One release of the inventory. */
+    class Warehouse implements Inventory, Replicated {
+        final int mostPerOrder;
+        int reserved;
+        int executed;
+
+        /** The size of the saved state, for each reserved piece. */
+        int bytesPerPiece;
+
+        boolean canLoad = true;
+        boolean canSave = true;
+
+        /** The quantity at which a call throws an error. */
+        int fatalQuantity = -1;
+
+        Warehouse(int mostPerOrder) {
+            this.mostPerOrder = mostPerOrder;
+        }
+
+        @Override
+        public CompletableFuture<Boolean> reserve(int quantity) {
+            executed++;
+            reserved += quantity <= mostPerOrder ? quantity : 0;
+            if (quantity == fatalQuantity) {
+                throw new OutOfMemoryError("of the test");
+            }
+            return CompletableFuture.completedFuture(quantity <= mostPerOrder);
+        }
+
+        @Override
+        public CompletableFuture<Integer> reserved() {
+            return CompletableFuture.completedFuture(reserved);
+        }
+
+        @Override
+        public CompletableFuture<Void> cancelAll() {
+            reserved = 0;
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public void save(OutputStream out) throws IOException {
+            if (!canSave) {
+                throw new IOException("save is broken");
+            }
+            new DataOutputStream(out).writeInt(reserved);
+            byte[] piece = new byte[bytesPerPiece];
+            for (int i = 0; i < reserved && bytesPerPiece > 0; i++) {
+                out.write(piece);
+            }
+        }
+
+        @Override
+        public void load(InputStream in) throws IOException {
+            if (!canLoad) {
+                throw new IOException("unknown format");
+            }
+            reserved = new DataInputStream(in).readInt();
+        }
+    }
+}

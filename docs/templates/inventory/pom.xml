@@ -1,0 +1,9 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>com.example</groupId><artifactId>shop</artifactId><version>1</version>
+  <properties><maven.compiler.source>17</maven.compiler.source><maven.compiler.target>17</maven.compiler.target><exec.mainClass>Shop</exec.mainClass><exec.cleanupDaemonThreads>false</exec.cleanupDaemonThreads></properties>
+  <dependencies>
+    <dependency><groupId>org.consort</groupId><artifactId>consort-embedded</artifactId><version>0.1.0-SNAPSHOT</version><type>pom</type></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version></dependency>
+  </dependencies>
+</project>
