@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -31,6 +32,8 @@ import org.consort.equilibrium.machine.EquilibriumFactory;
 import org.consort.memory.machine.MemoryFactory;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
+import org.consort.service.Services;
+import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.InterceptedProtocol;
 import org.consort.testkit.sim.SeededRandom;
@@ -43,6 +46,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A simulated operator, who follows {@code docs/operations}. A run is a few random {@linkplain Task tasks}, and some of
  * them meet faults. After each, the group has to heal by itself, and {@link OperatorRules} checks that nothing is lost.
+ * A run {@linkplain #runWithService with a service} also rolls out releases, and {@link ReleaseRules} checks their
+ * results.
  */
 final class OperatorRun {
     private static final Logger LOG = LoggerFactory.getLogger(OperatorRun.class);
@@ -68,14 +73,25 @@ final class OperatorRun {
         FORCE,
         BOOT_FORGOTTEN,
         BLOCK_LISTENER,
-        CORRECT_PROTOCOL
+        CORRECT_PROTOCOL,
+        /** Only in a run with a service. */
+        RELEASE
     }
+
+    private static final List<Task> GROUP_TASKS = List.copyOf(EnumSet.complementOf(EnumSet.of(Task.RELEASE)));
 
     /** Where they do it. */
     private enum Scope {
         ONE,
         IN_TURN,
         ALL_AT_ONCE
+    }
+
+    /** How they replace the release that a node runs. */
+    private enum Deployment {
+        IN_PLACE,
+        RESTART,
+        KILL
     }
 
     /** The faults. Each ends within seconds. */
@@ -93,6 +109,7 @@ final class OperatorRun {
     private final SimSite site;
     private final VirtualClock clock;
     private final OperatorRules rules;
+    private final Optional<ReleaseRules> service;
     private final List<String> story = new ArrayList<>();
 
     /** The machines that belong to the group, in the order of the seeds. */
@@ -116,8 +133,9 @@ final class OperatorRun {
     private long faultsEndNanos;
     private boolean isChangingVoters;
 
-    private OperatorRun(long seed, SimSite site, Set<String> faulty) {
+    private OperatorRun(long seed, SimSite site, Set<String> faulty, Optional<ReleaseRules> service) {
         this.faulty = faulty;
+        this.service = service;
         this.random = new SeededRandom(seed ^ 0x0BE7);
         this.site = site;
         this.clock = site.clock();
@@ -128,6 +146,20 @@ final class OperatorRun {
 
     /** Runs random tasks, or else the given ones. */
     static void run(long seed, Task... tasks) {
+        run(seed, Optional.empty(), List.of(tasks));
+    }
+
+    /** Runs releases of a service and other random tasks. Returns {@link ReleaseRules#counts}. */
+    static Map<String, Integer> runWithService(long seed, ReleaseFlaw flaw) {
+        SeededRandom random = new SeededRandom(~seed);
+        List<Task> tasks = List.of(Task.RELEASE, random.pick(GROUP_TASKS), Task.RELEASE);
+        return run(seed, Optional.of(flaw), tasks).service.orElseThrow().counts();
+    }
+
+    private static OperatorRun run(long seed, Optional<ReleaseFlaw> service, List<Task> tasks) {
+        List<ModelFactory> models = new ArrayList<>(
+                List.of(new DatabaseFactory(), new MemoryFactory(), new ControlFactory(), new EquilibriumFactory()));
+        service.ifPresent(flaw -> models.add(flaw.services()));
         Set<String> faulty = new HashSet<>();
         BiConsumer<String, String> bug = (node, method) -> {
             if (method.equals("burstEnd") && faulty.remove(node)) {
@@ -139,10 +171,12 @@ final class OperatorRun {
                 List.of(
                         new InterceptedProtocol("ring", new RingFactory(), bug),
                         new InterceptedProtocol("quorum", new QuorumFactory(), bug)),
-                List.of(new DatabaseFactory(), new MemoryFactory(), new ControlFactory(), new EquilibriumFactory()))) {
-            OperatorRun run = new OperatorRun(seed, site, faulty);
+                models)) {
+            OperatorRun run = new OperatorRun(
+                    seed, site, faulty, service.map(flaw -> new ReleaseRules(seed, site.clock(), flaw)));
             try {
-                run.work(List.of(tasks));
+                run.work(tasks);
+                return run;
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError(
                         "seed " + seed + ": " + e.getMessage() + "\n  " + String.join("\n  ", run.story)
@@ -161,7 +195,7 @@ final class OperatorRun {
         healAndCheck();
         for (int i = 0; i < (given.isEmpty() ? TASKS : given.size()); i++) {
             pass(random.between(200, 1_000));
-            perform(given.isEmpty() ? random.pick(List.of(Task.values())) : given.get(i));
+            perform(given.isEmpty() ? random.pick(GROUP_TASKS) : given.get(i));
             healAndCheck();
         }
     }
@@ -191,6 +225,10 @@ final class OperatorRun {
                     }
                 }
                 tell("stopped before the host: " + first);
+                if (!first.isEmpty()) {
+                    // Without its protocol, transport or model, a node can't write a checkpoint before it stops.
+                    service.ifPresent(ReleaseRules::excuseReplays);
+                }
                 each(scope, machine -> refresh(machine, first, random.between(1, 800)));
             }
             case SWITCH -> switchStack();
@@ -199,6 +237,7 @@ final class OperatorRun {
             case BOOT_FORGOTTEN -> bootForgotten();
             case BLOCK_LISTENER -> blockListener();
             case CORRECT_PROTOCOL -> correctProtocol();
+            case RELEASE -> release(service.orElseThrow(), scope);
         }
     }
 
@@ -232,13 +271,21 @@ final class OperatorRun {
 
     private void restart(Scope scope) {
         if (!isDurable() && (scope == Scope.ALL_AT_ONCE || roster.size() == 1)) {
-            rules.excuseLosses();
+            excuseLosses();
         }
-        each(
-                scope,
-                machine -> stop(machine)
-                        .thenRun(() ->
-                                clock.after(random.between(1, 1_500) * VirtualClock.MILLI, () -> start(machine))));
+        each(scope, this::restart);
+    }
+
+    private CompletableFuture<Void> restart(SimMachine machine) {
+        return stop(machine)
+                .thenRun(() -> clock.after(random.between(1, 1_500) * VirtualClock.MILLI, () -> start(machine)));
+    }
+
+    private CompletableFuture<Void> crashAndRestart(SimMachine machine) {
+        service.ifPresent(ReleaseRules::excuseReplays);
+        kill(machine, false);
+        clock.after(random.between(1, 1_500) * VirtualClock.MILLI, () -> start(machine));
+        return CompletableFuture.completedFuture(null);
     }
 
     private CompletableFuture<Void> refresh(SimMachine machine, List<Fault.Part> first, long awayMillis) {
@@ -306,7 +353,7 @@ final class OperatorRun {
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
         ask(any(), group -> group.backup(backup)).orThrow();
         pass(random.between(0, 500));
-        rules.excuseLosses();
+        excuseLosses();
         atOnce(roster, this::stop);
         roster.forEach(SimMachine::moveLogAway);
         roster.get(0).restore(backup.toByteArray());
@@ -325,7 +372,7 @@ final class OperatorRun {
         if (roster.size() == 1 || policy == View.Policy.LAST_SURVIVOR) {
             return;
         }
-        rules.excuseLosses();
+        excuseLosses();
         List<SimMachine> lost = new ArrayList<>(roster);
         List<SimMachine> remaining = new ArrayList<>();
         for (long i = random.between(1, roster.size() / 2); i > 0; i--) {
@@ -402,8 +449,9 @@ final class OperatorRun {
     /** The protocol throws an exception at every member. The operator installs a corrected bundle. */
     private void correctProtocol() {
         if (!isDurable()) {
-            rules.excuseLosses();
+            excuseLosses();
         }
+        service.ifPresent(ReleaseRules::excuseReplays);
         roster.forEach(rules::observe);
         faulty.addAll(names(roster));
         pass(random.between(100, 2_000));
@@ -411,15 +459,95 @@ final class OperatorRun {
         atOnce(roster, machine -> machine.update(Fault.Part.PROTOCOL, 10));
     }
 
+    /** Rolls out a release. The operator rolls it back if a node reports that it is broken, and sometimes anyway. */
+    private void release(ReleaseRules releases, Scope scope) {
+        Release next = releases.nextRelease();
+        Deployment how = random.pick(List.of(Deployment.values()));
+        tell(next + " " + scope + " " + how);
+        boolean stopsAll = how != Deployment.IN_PLACE && (scope == Scope.ALL_AT_ONCE || roster.size() == 1);
+        if (!isDurable() && (stopsAll || how == Deployment.KILL)) {
+            excuseLosses();
+        }
+        Function<SimMachine, CompletableFuture<Void>> replace = switch (how) {
+            case IN_PLACE -> releases::replaceObject;
+            case RESTART -> this::restart;
+            case KILL -> this::crashAndRestart;
+        };
+        List<List<SimMachine>> steps = switch (scope) {
+            case ONE -> List.of(List.of(any()));
+            case IN_TURN -> roster.stream().map(List::of).toList();
+            case ALL_AT_ONCE -> List.of(List.copyOf(roster));
+        };
+        maybeInjectFault();
+        List<List<SimMachine>> done = new ArrayList<>();
+        boolean isBroken = false;
+        for (int i = 0; i < steps.size() && !isBroken; i++) {
+            done.add(steps.get(i));
+            isBroken = !deploy(next, steps.get(i), replace);
+        }
+        if (isBroken || scope == Scope.ONE) {
+            tell("rollback");
+            releases.count(isBroken ? "stopped rollouts" : "rollbacks");
+            done.forEach(machines -> deploy(releases.current(), machines, replace));
+        } else {
+            releases.setCurrent(next);
+        }
+    }
+
+    /** Returns false if a node reports that the release can't load the state. */
+    private boolean deploy(
+            Release release, List<SimMachine> machines, Function<SimMachine, CompletableFuture<Void>> replace) {
+        machines.forEach(machine -> service.orElseThrow().install(machine, release));
+        atOnce(machines, replace);
+        if (release.canLoad() || machines.stream().noneMatch(machine -> ReleaseRules.hasObject(machine, roster))) {
+            heal();
+            return true;
+        }
+        pass((faultsEndNanos - clock.nowNanos()) / VirtualClock.MILLI + 1);
+        await(
+                "a node reports the broken release",
+                () -> isTogether()
+                        && machines.stream().anyMatch(machine -> ReleaseRules.says(machine, "unknown format")));
+        return false;
+    }
+
+    /** Follows the message of a replay that differs: some earlier release has executed these calls. */
+    private void resolveReplay(ReleaseRules releases) {
+        SimMachine machine = roster.get(0);
+        Release wanted = releases.installed(machine);
+        releases.count("differing replays");
+        for (Release earlier : releases.workingReleases()) {
+            tell("the replay differs; " + machine.name() + " tries " + earlier);
+            releases.install(machine, earlier);
+            atOnce(List.of(machine), releases::replaceObject);
+            await(
+                    "the replay ends",
+                    () -> releases.hasStarted(machine, roster)
+                            && (group(machine).status().isReady() || ReleaseRules.says(machine, "the replay")));
+            if (group(machine).status().isReady()) {
+                releases.install(machine, wanted);
+                atOnce(List.of(machine), releases::replaceObject);
+                return;
+            }
+        }
+        throw new AssertionError("Heals: no release can replay the calls");
+    }
+
     // ---- faults
+
+    private void excuseLosses() {
+        rules.excuseLosses();
+        service.ifPresent(ReleaseRules::excuseLosses);
+    }
 
     private void maybeInjectFault() {
         if (!random.chance(0.5)) {
             return;
         }
         if (!isDurable()) {
-            rules.excuseLosses();
+            excuseLosses();
         }
+        service.ifPresent(ReleaseRules::excuseReplays);
         for (long count = random.between(1, 2); count > 0; count--) {
             long beginNanos =
                     clock.nowNanos() + random.between(0, 1_200) * VirtualClock.MILLI / (1L << random.below(6));
@@ -538,6 +666,22 @@ final class OperatorRun {
         heal();
         rules.checkKept(roster);
         rules.setWriting(true);
+        service.ifPresent(this::checkService);
+    }
+
+    private void checkService(ReleaseRules releases) {
+        releases.setCalling(false);
+        await("all calls of the service are answered", () -> releases.isIdle(roster));
+        heal();
+        List<List<String>> reads = new ArrayList<>();
+        for (SimMachine member : roster) {
+            await(member.name() + " reads the service", () -> {
+                Outcome<List<String>> read = ask(member, group -> Release.accepted(group.get(Services.class)));
+                return read.isDone() && reads.add(read.orThrow());
+            });
+        }
+        releases.check(reads);
+        releases.setCalling(true);
     }
 
     private boolean serves(SimMachine member) {
@@ -547,13 +691,25 @@ final class OperatorRun {
     /** Waits until the faults are over, all nodes are in one view, and none has a condition. */
     private void heal() {
         pass((faultsEndNanos - clock.nowNanos()) / VirtualClock.MILLI + 1);
-        await(
-                "one healthy group",
-                () -> isTogether()
-                        && adjustVoters()
-                        && roster.stream()
-                                .allMatch(machine -> group(machine).status().isHealthy()));
+        await("one healthy group", () -> isTogether() && adjustVoters() && (isHealthy() || awaitsEarlierRelease()));
+        if (!isHealthy()) {
+            resolveReplay(service.orElseThrow());
+            heal();
+        }
         rules.healed();
+    }
+
+    private boolean isHealthy() {
+        return roster.stream()
+                .allMatch(machine -> group(machine).status().isHealthy()
+                        && service.stream().allMatch(releases -> releases.hasStarted(machine, roster)));
+    }
+
+    private boolean awaitsEarlierRelease() {
+        return service.isPresent()
+                && roster.stream()
+                        .filter(machine -> ReleaseRules.hasObject(machine, roster))
+                        .allMatch(machine -> ReleaseRules.says(machine, "the replay"));
     }
 
     private boolean isTogether() {
@@ -612,7 +768,9 @@ final class OperatorRun {
         for (long left = millis; left > 0; left -= STEP_MILLIS) {
             clock.runUntil(clock.nowNanos() + Math.min(left, STEP_MILLIS) * VirtualClock.MILLI);
             for (SimMachine machine : roster) {
-                rules.step(machine, clock.nowNanos() <= pausedUntilNanos.getOrDefault(machine, 0L));
+                boolean isPaused = clock.nowNanos() <= pausedUntilNanos.getOrDefault(machine, 0L);
+                rules.step(machine, isPaused);
+                service.ifPresent(releases -> releases.step(machine, roster, isPaused));
             }
             if (clock.isExhausted()) {
                 throw new AssertionError("too many steps, probably a livelock");

@@ -1,0 +1,141 @@
+package org.consort.simulation;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.consort.Registration;
+import org.consort.service.ReadOnly;
+import org.consort.service.Replicated;
+import org.consort.service.Services;
+
+/**
+ * One release of an application with a replicated inventory.
+ *
+ * @param mostPerOrder the rule that releases disagree about
+ * @param hasNewTypes whether its argument and its result have one more component
+ * @param canLoad false if its {@code load} throws
+ */
+record Release(int mostPerOrder, boolean hasNewTypes, boolean canLoad) {
+
+    static final String SERVICE = "inventory";
+
+    /** No release refuses an order of this size. */
+    static final int SMALL_ORDER = 1;
+
+    record Order(String id, int quantity) {}
+
+    /** @param position where the order is among the accepted orders, from 1; 0 if it was refused */
+    record Receipt(int position) {}
+
+    interface Inventory {
+        CompletableFuture<Receipt> reserve(Order order);
+
+        @ReadOnly
+        CompletableFuture<List<String>> accepted();
+    }
+
+    record UrgentOrder(String id, int quantity, boolean isUrgent) {}
+
+    record SignedReceipt(int position, String clerk) {}
+
+    interface NewInventory {
+        CompletableFuture<SignedReceipt> reserve(UrgentOrder order);
+
+        @ReadOnly
+        CompletableFuture<List<String>> accepted();
+    }
+
+    /** Registers a new object, which reports the ID of each order that it executes. */
+    Registration register(Services services, String algorithm, Consumer<String> executes) {
+        return hasNewTypes
+                ? services.replicate(NewInventory.class, SERVICE, new NewWarehouse(this, executes))
+                        .using(algorithm)
+                : services.replicate(Inventory.class, SERVICE, new OldWarehouse(this, executes))
+                        .using(algorithm);
+    }
+
+    /** Places an order with this release's interface, and returns its position. */
+    CompletableFuture<Integer> reserve(Services services, String id, int quantity, boolean isUrgent) {
+        return hasNewTypes
+                ? services.proxy(NewInventory.class, SERVICE)
+                        .reserve(new UrgentOrder(id, quantity, isUrgent))
+                        .thenApply(SignedReceipt::position)
+                : services.proxy(Inventory.class, SERVICE)
+                        .reserve(new Order(id, quantity))
+                        .thenApply(Receipt::position);
+    }
+
+    static CompletableFuture<List<String>> accepted(Services services) {
+        return services.proxy(Inventory.class, SERVICE).accepted();
+    }
+
+    private static class Warehouse implements Replicated {
+        private final Release release;
+        private final Consumer<String> executes;
+        private final List<String> accepted = new ArrayList<>();
+
+        Warehouse(Release release, Consumer<String> executes) {
+            this.release = release;
+            this.executes = executes;
+        }
+
+        /** An urgent order is stored differently, so replicas diverge if only some of them see that it is urgent. */
+        int reserve(String id, int quantity, boolean isUrgent) {
+            executes.accept(id);
+            if (quantity > release.mostPerOrder) {
+                return 0;
+            }
+            accepted.add(isUrgent ? id + "!" : id);
+            return accepted.size();
+        }
+
+        public CompletableFuture<List<String>> accepted() {
+            return CompletableFuture.completedFuture(List.copyOf(accepted));
+        }
+
+        @Override
+        public void save(OutputStream out) throws IOException {
+            out.write(String.join(" ", accepted).getBytes(StandardCharsets.UTF_8));
+        }
+
+        @Override
+        public void load(InputStream in) throws IOException {
+            accepted.clear();
+            if (!release.canLoad) {
+                throw new IOException("unknown format");
+            }
+            Stream.of(new String(in.readAllBytes(), StandardCharsets.UTF_8).split(" "))
+                    .filter(id -> !id.isEmpty())
+                    .forEach(accepted::add);
+        }
+    }
+
+    private static final class OldWarehouse extends Warehouse implements Inventory {
+        OldWarehouse(Release release, Consumer<String> executes) {
+            super(release, executes);
+        }
+
+        @Override
+        public CompletableFuture<Receipt> reserve(Order order) {
+            return CompletableFuture.completedFuture(new Receipt(reserve(order.id(), order.quantity(), false)));
+        }
+    }
+
+    private static final class NewWarehouse extends Warehouse implements NewInventory {
+        NewWarehouse(Release release, Consumer<String> executes) {
+            super(release, executes);
+        }
+
+        @Override
+        public CompletableFuture<SignedReceipt> reserve(UrgentOrder order) {
+            return CompletableFuture.completedFuture(
+                    new SignedReceipt(reserve(order.id(), order.quantity(), order.isUrgent()), "Ann"));
+        }
+    }
+}

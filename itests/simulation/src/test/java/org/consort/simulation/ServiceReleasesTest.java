@@ -1,0 +1,53 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The simulated operator rolls out releases of a service, between other tasks and with faults; see
+ * {@link ReleaseRules}.
+ */
+class ServiceReleasesTest {
+
+    private static final int MAX_SEEDS = 200;
+
+    @FixedSeeds(200)
+    void acknowledged_results_stay_true(Seeds.Chunk seeds) {
+        Map<String, Integer> counts = new TreeMap<>();
+        seeds.forEach(seed -> OperatorRun.runWithService(seed, ReleaseFlaw.NONE)
+                .forEach((situation, count) -> counts.merge(situation, count, Integer::sum)));
+
+        System.out.println("releases " + seeds + ": " + counts);
+        long runs = seeds.last() - seeds.first() + 1;
+        assertTrue(counts.get("acknowledged calls") > 50 * runs && counts.get("reads") > 10 * runs, counts.toString());
+    }
+
+    @Test
+    void fresh_seeds() {
+        Seeds.fresh("ServiceReleasesTest", 15).forEach(seed -> OperatorRun.runWithService(seed, ReleaseFlaw.NONE));
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @CsvSource({"REPLAY, Once", "UNCHECKED_REPLAY, True", "STALE_READS, True"})
+    void a_planted_flaw_is_caught(ReleaseFlaw flaw, String rule) {
+        for (long seed = 1; seed <= MAX_SEEDS; seed++) {
+            try {
+                OperatorRun.runWithService(seed, flaw);
+            } catch (AssertionError e) {
+                if (e.getMessage().startsWith("seed " + seed + ": " + rule + ": ")) {
+                    System.out.println(flaw + " is caught with seed " + seed);
+                    return;
+                }
+            }
+        }
+        throw new AssertionError(rule + " does not catch " + flaw);
+    }
+}
