@@ -22,10 +22,26 @@ public interface GroupListener {
 
     /**
      * A message was delivered. A node that receives the group's state when it joins or rejoins does not get the
-     * messages that were ordered before that state. If you need every message, keep the data in a model such as the
-     * database: it is part of that state.
+     * messages that were ordered before that state, and {@link #onGap} reports that. If you need every message, keep
+     * the data in a model such as the database: it is part of that state.
      */
     default void onMessage(Message message) {}
+
+    /**
+     * The next messages do not continue the earlier ones. Either this node has skipped a part of the log, because it
+     * has received the group's state or has read a snapshot, or it now follows another {@linkplain View#line line} of
+     * the group's history. A listener that derives data from messages has to get that data again by other means.
+     *
+     * <p>Called after the last message before the gap, and before the first message or view after it. A node's first
+     * join usually begins with a gap, and a join that restarts can have several. Between two calls, a listener gets
+     * every {@link Delivery#ATOMIC} message. Messages of other levels that were sent while the node was not in the view
+     * do not count as a gap. Only listeners that {@linkplain #wantsMessages want messages} are called.
+     *
+     * @param afterIndex the log index up to which this node has delivered messages; 0 if it has delivered none
+     * @param toIndex the log index after which it continues. The skipped entries need not include a message. In another
+     *     line, this index can be lower than {@code afterIndex}
+     */
+    default void onGap(long afterIndex, long toIndex) {}
 
     /** A view was installed. */
     default void onView(View view) {}

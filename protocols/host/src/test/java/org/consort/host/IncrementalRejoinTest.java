@@ -254,6 +254,35 @@ class IncrementalRejoinTest {
         assertEquals(isIncremental ? 1 : 0, count("c", "transfers.incremental.received"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_listener_learns_of_a_gap_only_if_its_node_skips_entries(boolean isIncremental) {
+        cluster.settings = cluster.settings.with("recent.log.limit.bytes", isIncremental ? "1000000" : "0");
+        start(false);
+        List<String> heard = new ArrayList<>();
+        cluster.group("c").listen(new GroupListener() {
+            @Override
+            public void onMessage(Message message) {
+                heard.add("message " + message.receipt().index());
+            }
+
+            @Override
+            public void onGap(long afterIndex, long toIndex) {
+                heard.add("gap after " + afterIndex);
+            }
+        });
+        long before = send("a", 1).index();
+        cluster.network.run(100);
+        exclude("c");
+        long missed = send("a", 1).index();
+
+        rejoin();
+        long after = send("c", 1).index();
+
+        String between = isIncremental ? "message " + missed : "gap after " + before;
+        assertEquals(List.of("message " + before, between, "message " + after), heard);
+    }
+
     private List<Receipt> listen(String name) {
         List<Receipt> heard = new ArrayList<>();
         cluster.group(name).listen(new GroupListener() {

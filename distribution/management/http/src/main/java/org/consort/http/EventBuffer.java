@@ -50,9 +50,16 @@ final class EventBuffer implements GroupListener {
     /** The buffer has all events after this receipt, or will have them. Empty until that is known. */
     private Optional<Receipt> complete = Optional.empty();
 
+    private Receipt lastMissing = new Receipt(0, 0);
     private @Nullable View view;
     private Receipt last = new Receipt(0, 0);
-    private boolean away;
+
+    /** Whether events are missing before the next message or view. */
+    private boolean hasGap;
+
+    /** Whether this node is catching up. Meanwhile, it gets ordered messages, but no views and no other messages. */
+    private boolean isJoining;
+
     private boolean closed;
 
     EventBuffer(Group group) {
@@ -68,6 +75,7 @@ final class EventBuffer implements GroupListener {
         try {
             if (complete.isEmpty() && outcome instanceof Outcome.Done<Receipt> here) {
                 complete = Optional.of(here.receipt());
+                lastMissing = here.receipt();
                 last = here.receipt();
             }
             return complete.isPresent();
@@ -80,7 +88,21 @@ final class EventBuffer implements GroupListener {
     public void onMessage(Message message) {
         long number = view == null ? 0 : view.number();
         int size = message.payload().remaining();
+        if (hasGap) {
+            lock.lock();
+            try {
+                forgetBefore(
+                        new Receipt(message.receipt().epoch(), message.receipt().index() - 1));
+            } finally {
+                lock.unlock();
+            }
+        }
         put(new GroupEvent(message.receipt(), "message", size + EVENT_BYTES, () -> facts(message, number)));
+    }
+
+    @Override
+    public void onGap(long afterIndex, long toIndex) {
+        hasGap = true;
     }
 
     private static Map<String, Object> facts(Message message, long view) {
@@ -118,9 +140,13 @@ final class EventBuffer implements GroupListener {
         lock.lock();
         try {
             view = installed;
-            if (away) {
+            if (hasGap) {
                 forgetBefore(at);
+            } else if (isJoining) {
+                // A reader that comes from another node must not resume where this node lacks views.
+                complete = Optional.of(at);
             }
+            isJoining = false;
             noteLine(installed);
         } finally {
             lock.unlock();
@@ -175,7 +201,10 @@ final class EventBuffer implements GroupListener {
     @Override
     public void onState(Group.State state, String why) {
         // While this member is not in the group, it misses what the others deliver.
-        away |= state == Group.State.JOINING;
+        if (state == Group.State.JOINING && !isJoining) {
+            isJoining = true;
+            hasGap = true;
+        }
         Map<String, Object> facts = Map.of("state", state, "why", why);
         put(new GroupEvent(last, "state", EVENT_BYTES, () -> facts));
     }
@@ -198,17 +227,29 @@ final class EventBuffer implements GroupListener {
     private void forgetFirst() {
         GroupEvent first = events.pollFirstEntry().getValue();
         bytes -= first.bytes();
-        complete = Optional.of(first.at());
+        complete = complete.filter(known -> !first.isAfter(known)).or(() -> Optional.of(first.at()));
+        lastMissing = first.at();
     }
 
     private void forgetBefore(Receipt receipt) {
-        away = false;
+        hasGap = false;
         events.clear();
         lines.clear();
         // A position without an event: readers that wait there find out that events are missing.
         next++;
         bytes = 0;
         complete = Optional.of(receipt);
+        lastMissing = receipt;
+    }
+
+    /** The position in the log up to which events are missing before the {@link #first} one. */
+    Receipt lastMissing() {
+        lock.lock();
+        try {
+            return lastMissing;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** The current state of the group. */

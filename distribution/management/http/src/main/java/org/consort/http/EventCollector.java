@@ -132,6 +132,11 @@ final class EventCollector implements GroupListener {
     }
 
     @Override
+    public void onGap(long afterIndex, long toIndex) {
+        written().onGap(afterIndex, toIndex);
+    }
+
+    @Override
     public void onView(View view) {
         written().onView(view);
     }

@@ -89,7 +89,7 @@ final class EventStream {
     }
 
     private GroupEvent compacted(String detail) {
-        return new GroupEvent(events.last(), "compacted", 0, () -> Map.of("detail", detail));
+        return new GroupEvent(events.lastMissing(), "compacted", 0, () -> Map.of("detail", detail));
     }
 
     private void write(GroupEvent event) throws IOException {

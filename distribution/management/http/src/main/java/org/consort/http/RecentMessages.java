@@ -83,6 +83,17 @@ final class RecentMessages implements GroupListener {
         }
     }
 
+    /** The page would not show where messages are missing. */
+    @Override
+    public void onGap(long afterIndex, long toIndex) {
+        lock.lock();
+        try {
+            last.clear();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private static Map<String, Object> facts(Message message) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("receipt", GroupJson.receipt(message.receipt()));

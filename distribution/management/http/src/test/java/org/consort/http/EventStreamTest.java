@@ -107,6 +107,33 @@ class EventStreamTest {
     }
 
     @Test
+    void a_client_learns_of_each_gap_before_the_next_message_while_the_node_is_joining() throws Exception {
+        completeFrom(1);
+        read(
+                Optional.of(new Receipt(1, 1)),
+                () -> {
+                    events.onState(Group.State.JOINING, "taken for dead");
+                    deliver(179, 1);
+                },
+                () -> {
+                    events.onGap(179, 183);
+                    deliver(184, 1);
+                    deliver(185, 1);
+                },
+                () -> events.onView(EventBufferTest.view(2, 186, A)),
+                events::close);
+
+        List<String> all = String.join("", received)
+                .lines()
+                .map(line -> line.replaceAll("\\{\"type\":\"(\\w+)\".*?\"index\":(\\d+).*", "$1 $2"))
+                .toList();
+        assertEquals(
+                List.of("compacted 178", "message 179", "compacted 183", "message 184", "message 185", "view 186"),
+                all);
+        assertEquals(Optional.empty(), events.positionAfter(new Receipt(1, 184)), "views may be missing after it");
+    }
+
+    @Test
     void a_client_that_was_too_slow_reads_on() throws Exception {
         completeFrom(1);
         read(

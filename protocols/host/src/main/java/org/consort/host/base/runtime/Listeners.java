@@ -16,6 +16,9 @@ public final class Listeners {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
+    /** The first entry of a log is the founder's view. */
+    private static final long FOUNDING_INDEX = 1;
+
     private volatile List<Entry> all = List.of();
     private volatile List<GroupListener> ofMessages = List.of();
     private Optional<View> view = Optional.empty();
@@ -23,6 +26,9 @@ public final class Listeners {
     private String stateWhy = "";
     /** The log index up to which messages were delivered, by any incarnation. Group's thread. */
     private long deliveredIndex;
+
+    /** The line of the history in which that index is. Group's thread. */
+    private long deliveredLine;
 
     /** A registration. The same listener can have several. */
     private static final class Entry {
@@ -83,9 +89,29 @@ public final class Listeners {
         return index <= deliveredIndex;
     }
 
-    /** Group's thread. */
-    public void receivedUpTo(long index) {
+    /** The index up to which the listeners were given the log's messages. Group's thread. */
+    public long receivedIndex() {
+        return deliveredIndex;
+    }
+
+    /** The listeners were given the messages up to this position. Group's thread. */
+    public void receivedUpTo(long line, long index) {
+        deliveredLine = line;
         deliveredIndex = index;
+    }
+
+    /**
+     * The listeners are about to get what follows this position. Reports a gap, unless they are at that position.
+     * Group's thread.
+     */
+    public void continueAfter(long line, long index, Callbacks callbacks) {
+        long after = deliveredIndex;
+        boolean continues = after == 0 ? index <= FOUNDING_INDEX : index == after && line == deliveredLine;
+        List<GroupListener> to = ofMessages;
+        if (!continues && !to.isEmpty()) {
+            callbacks.execute(() -> to.forEach(listener -> call(listener, l -> l.onGap(after, index))));
+        }
+        receivedUpTo(line, index);
     }
 
     /** Calls all listeners. On the callback thread. */

@@ -167,6 +167,9 @@ public final class LogApplier {
     public void begin(View at, long index) {
         lastIndex = index;
         models.levelsChanged(levels, levels::has);
+        if (at.contains(self)) {
+            listeners.continueAfter(at.line(), index, callbacks);
+        }
         enter(at);
     }
 
@@ -174,6 +177,11 @@ public final class LogApplier {
     public void install(View next) {
         InvariantViolation.check(next.index() == lastIndex + 1, "a view at %d after entry %d", next.index(), lastIndex);
         unfinished++;
+        // The group may have lost entries, and then uses their indexes again: this member's own view is always new.
+        if (next.contains(self) || !listeners.haveReceived(next.index())) {
+            listeners.continueAfter(view.orElse(next).line(), lastIndex, callbacks);
+            listeners.receivedUpTo(next.line(), next.index());
+        }
         lastIndex = next.index();
         lineage.install(view.orElse(next), next);
         enter(next);
@@ -188,10 +196,6 @@ public final class LogApplier {
 
     private void enter(View next) {
         view = Optional.of(next);
-        if (next.contains(self)) {
-            // The group may have lost entries, and then uses their indexes again.
-            listeners.receivedUpTo(lastIndex);
-        }
         for (int level = 0; level < filters.length; level++) {
             filters[level].retain(next);
             reassemblers[level].retain(next);
@@ -211,6 +215,11 @@ public final class LogApplier {
         }
         int row = duplicates.row(block.origin());
         InvariantViolation.check(row >= 0, "a block of ordinal %d, which is not in view %d", block.origin(), number());
+        long line = view.orElseThrow().line();
+        boolean isNew = atomic && !listeners.haveReceived(lastIndex + block.entries());
+        if (isNew) {
+            listeners.continueAfter(line, Math.max(lastIndex, listeners.receivedIndex()), callbacks);
+        }
         String fault = Entries.fault(block.slab().bytes(), block.offset(), block.length(), block.entries());
         long seq = fault.isEmpty() ? Entries.seq(block.slab().bytes(), block.offset()) : 0;
         if (fault.isEmpty()) {
@@ -226,8 +235,8 @@ public final class LogApplier {
         }
         if (atomic) {
             lastIndex += block.entries();
-            if (!listeners.haveReceived(lastIndex)) {
-                listeners.receivedUpTo(lastIndex);
+            if (isNew) {
+                listeners.receivedUpTo(line, lastIndex);
             }
             lineage.ordered(block.origin(), seq, block.entries());
         }

@@ -1,0 +1,93 @@
+package org.consort.simulation;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.consort.Group;
+import org.consort.GroupListener;
+import org.consort.Message;
+import org.consort.testkit.sim.Application;
+
+/**
+ * Every process submits messages and listens. The checker demands that all listeners get the same message before any
+ * given message, unless a listener was told of a gap in between.
+ */
+final class ListenerWorkload implements Application {
+
+    private static final long PAUSE_MILLIS = 25;
+    private static final String BEGINNING = "the beginning of the log";
+
+    private record Predecessor(String message, String listener) {}
+
+    private final UnaryOperator<GroupListener> flaw;
+    private final Map<String, Predecessor> predecessors = new HashMap<>();
+    private final List<String> violations = new ArrayList<>();
+    private long submitted;
+    private boolean isHealed;
+
+    /** @param flaw comes between each group and its listener */
+    ListenerWorkload(UnaryOperator<GroupListener> flaw) {
+        this.flaw = flaw;
+    }
+
+    @Override
+    public void started(Process process) {
+        process.group().listen(flaw.apply(new Checker(process.name())));
+        submitLater(process);
+    }
+
+    private void submitLater(Process process) {
+        process.after(PAUSE_MILLIS, () -> {
+            if (isHealed) {
+                return;
+            }
+            if (process.group().state() == Group.State.ACTIVE) {
+                // The outcome does not matter: only messages that a listener gets are checked.
+                process.group().submit(StandardCharsets.UTF_8.encode("message " + ++submitted));
+            }
+            submitLater(process);
+        });
+    }
+
+    @Override
+    public void healed() {
+        isHealed = true;
+    }
+
+    Optional<String> violation() {
+        return violations.stream().findFirst();
+    }
+
+    private final class Checker implements GroupListener {
+        private final String node;
+
+        /** Empty after a gap. */
+        private Optional<String> previous = Optional.of(BEGINNING);
+
+        Checker(String node) {
+            this.node = node;
+        }
+
+        @Override
+        public void onGap(long afterIndex, long toIndex) {
+            previous = Optional.empty();
+        }
+
+        @Override
+        public void onMessage(Message message) {
+            String text = StandardCharsets.UTF_8.decode(message.payload()) + " at " + message.receipt();
+            previous.ifPresent(before -> {
+                Predecessor known = predecessors.computeIfAbsent(text, first -> new Predecessor(before, node));
+                if (!known.message().equals(before)) {
+                    violations.add("without a gap, " + text + " follows " + before + " at " + node + ", but "
+                            + known.message() + " at " + known.listener());
+                }
+            });
+            previous = Optional.of(text);
+        }
+    }
+}
