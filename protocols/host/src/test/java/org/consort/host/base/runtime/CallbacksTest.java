@@ -39,7 +39,7 @@ class CallbacksTest {
         }
     }
 
-    private static final class CallingThread implements Environment.TaskExecutor {
+    static final class CallingThread implements Environment.TaskExecutor {
 
         @Override
         public boolean offer(Runnable task) {

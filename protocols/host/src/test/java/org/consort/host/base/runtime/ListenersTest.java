@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class ListenersTest {
 
+    private static final long FIRST_LINE = 7;
+
     private final Listeners listeners = new Listeners();
 
     @Test
@@ -61,5 +63,26 @@ class ListenersTest {
     @SuppressWarnings("unchecked")
     private static <E extends Throwable> void throwUndeclared(Throwable e) throws E {
         throw (E) e;
+    }
+
+    @Test
+    void the_next_index_of_another_line_is_a_gap() {
+        List<String> gaps = new ArrayList<>();
+        listeners.add(new GroupListener() {
+            @Override
+            public void onGap(long afterIndex, long toIndex) {
+                gaps.add(afterIndex + " to " + toIndex);
+            }
+        });
+        Callbacks callbacks = new Callbacks("orders", new CallbacksTest.CallingThread(), () -> 1 << 20);
+        listeners.continueAfter(FIRST_LINE, 1, callbacks);
+        listeners.receivedUpTo(FIRST_LINE, 10);
+        listeners.continueAfter(FIRST_LINE, 10, callbacks);
+        assertEquals(List.of(), gaps);
+
+        listeners.continueAfter(FIRST_LINE + 1, 10, callbacks);
+        listeners.continueAfter(FIRST_LINE + 1, 4, callbacks);
+
+        assertEquals(List.of("10 to 10", "10 to 4"), gaps);
     }
 }
