@@ -184,8 +184,14 @@ public interface Database {
     /** Renews the lease of a lock that is still held. The new lease starts now. */
     CompletableFuture<Long> renew(LockHandle handle, Duration lease);
 
-    /** The locks that are held or waited for, as this member knows them, the oldest request first. */
+    /**
+     * The locks that are held or waited for, as this member knows them, the oldest request first. The group's thread
+     * builds the list, so use {@link #lockInfo} if you need only one lock.
+     */
     CompletableFuture<List<LockInfo>> locks();
+
+    /** The element of {@link #locks} with this {@linkplain LockInfo#lock ID}; empty if there is none. */
+    CompletableFuture<Optional<LockInfo>> lockInfo(long lock);
 
     // Leases
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.consort.Registration;
 import org.jspecify.annotations.Nullable;
 
@@ -73,8 +74,13 @@ public final class IntervalTree<K, V> {
      */
     public List<V> find(K first, K last) {
         List<V> found = new ArrayList<>();
-        find(root.get(), first, last, found);
+        anyMatch(first, last, value -> !found.add(value));
         return found;
+    }
+
+    /** Tests the values that {@link #find} would return, in the same order, and stops at the first one that matches. */
+    public boolean anyMatch(K first, K last, Predicate<? super V> test) {
+        return anyMatch(root.get(), first, last, test);
     }
 
     private static <K, V> void addAll(@Nullable Node<K, V> part, List<V> all) {
@@ -85,18 +91,19 @@ public final class IntervalTree<K, V> {
         }
     }
 
-    private void find(@Nullable Node<K, V> part, K first, K last, List<V> found) {
+    private boolean anyMatch(@Nullable Node<K, V> part, K first, K last, Predicate<? super V> test) {
         if (part == null || order.compare(part.end(), first) <= 0) {
-            return;
+            return false;
         }
-        find(part.left(), first, last, found);
+        if (anyMatch(part.left(), first, last, test)) {
+            return true;
+        }
         Interval<K, V> interval = part.interval();
-        if (order.compare(interval.from(), last) <= 0) {
-            if (order.compare(interval.to(), first) > 0) {
-                found.add(interval.value());
-            }
-            find(part.right(), first, last, found);
+        if (order.compare(interval.from(), last) > 0) {
+            return false;
         }
+        return (order.compare(interval.to(), first) > 0 && test.test(interval.value()))
+                || anyMatch(part.right(), first, last, test);
     }
 
     /** The intervals of a part that are before another interval. */

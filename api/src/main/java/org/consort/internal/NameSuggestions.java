@@ -11,12 +11,14 @@ public final class NameSuggestions {
 
     private NameSuggestions() {}
 
-    /** Up to three known names, the most similar first. */
+    /** Up to three known names, the most similar first. It reads all names, so a state machine must not call it. */
     public static List<String> to(String name, Collection<String> known) {
+        record Candidate(String name, int distance) {}
         return known.stream()
-                .sorted(Comparator.comparingInt((String candidate) -> distance(name, candidate))
-                        .thenComparing(Comparator.naturalOrder()))
+                .map(each -> new Candidate(each, distance(name, each)))
+                .sorted(Comparator.comparingInt(Candidate::distance).thenComparing(Candidate::name))
                 .limit(MOST)
+                .map(Candidate::name)
                 .toList();
     }
 

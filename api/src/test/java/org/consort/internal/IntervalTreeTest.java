@@ -29,6 +29,16 @@ class IntervalTreeTest {
     }
 
     @Test
+    void a_search_for_any_match_does_not_visit_all_overlapping_intervals() {
+        IntStream.range(0, MANY).forEach(i -> tree.add(i, 2 * MANY, new Interval(i, 2 * MANY, i)));
+        comparisons = 0;
+
+        assertTrue(tree.anyMatch(MANY, MANY, interval -> interval.number() == 2));
+
+        assertTrue(comparisons < 100, comparisons + " comparisons");
+    }
+
+    @Test
     void finds_what_a_search_of_all_finds() {
         Random random = new Random(5);
         List<Interval> all = new ArrayList<>();

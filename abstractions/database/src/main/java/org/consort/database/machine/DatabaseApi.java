@@ -266,6 +266,11 @@ final class DatabaseApi implements Database {
     }
 
     @Override
+    public CompletableFuture<Optional<LockInfo>> lockInfo(long lock) {
+        return ValueFuture.of(linearizable(machine -> machine.state().locks().info(lock)));
+    }
+
+    @Override
     public Optional<Row> get(String table, Key key) {
         return SnapshotReads.get(rows(), table, key);
     }

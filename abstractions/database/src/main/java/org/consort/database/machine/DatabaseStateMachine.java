@@ -249,9 +249,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     private ByteBuffer drop(Entry entry, ByteReader in) {
         Table table = state.store().directory().find(Names.readBytes(in));
         in.atEnd();
-        List<LockHold> turns = state.locks().all().stream()
-                .filter(hold -> hold.scopes().stream().anyMatch(scope -> scope.table() == table))
-                .toList();
+        List<LockHold> turns = state.locks().in(table);
         if (turns.stream().anyMatch(hold -> hold.purpose != LockHold.Purpose.TURN)) {
             throw new DeclinedException(
                     DatabaseError.LOCKED,

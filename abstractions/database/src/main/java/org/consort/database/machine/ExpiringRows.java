@@ -43,6 +43,10 @@ final class ExpiringRows {
         return rows.isEmpty();
     }
 
+    int size() {
+        return rows.size();
+    }
+
     void add(RowVersion row) {
         rows.add(row);
     }

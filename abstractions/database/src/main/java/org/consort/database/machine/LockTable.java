@@ -185,6 +185,10 @@ final class LockTable {
         return known;
     }
 
+    Optional<LockInfo> info(long lock) {
+        return find(lock).filter(hold -> hold.purpose != LockHold.Purpose.TURN).map(this::info);
+    }
+
     private LockInfo info(LockHold hold) {
         return new LockInfo(
                 hold.lock(),
@@ -215,6 +219,7 @@ final class LockTable {
     }
 
     private void count(LockHold hold, int change) {
+        hold.scopes().forEach(scope -> scope.table().scopeCount += change);
         if (hold.isReserved()) {
             hold.scopes().get(0).table().reservedLocks += change;
         } else {
@@ -374,6 +379,15 @@ final class LockTable {
             over.add(hold);
         }
         return over;
+    }
+
+    /** The locks and requests with a scope in this table. */
+    List<LockHold> in(Table table) {
+        return table.scopeCount == 0
+                ? List.of()
+                : holds.values().stream()
+                        .filter(hold -> hold.scopes().stream().anyMatch(scope -> scope.table() == table))
+                        .toList();
     }
 
     /** The locks and requests of these members. */

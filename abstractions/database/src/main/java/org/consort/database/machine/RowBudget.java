@@ -42,9 +42,8 @@ final class RowBudget {
 
     /** Its result shares the values with the store, so their size costs nothing. */
     static RowBudget large(RowStore store) {
-        long rows = store.directory().tables().stream()
-                .mapToLong(table -> table.info().rows())
-                .sum();
+        long rows =
+                store.directory().tables().stream().mapToLong(Table::rowCount).sum();
         return new RowBudget(
                 store,
                 Transaction.MAX_RANGE_ROWS + PASSES * rows,

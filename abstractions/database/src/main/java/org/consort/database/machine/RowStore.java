@@ -241,11 +241,23 @@ final class RowStore {
         history.dropping(table);
         heapBytes -= table.heapBytes();
         cache.clear();
-        expiring.forget(table);
-        claimed.removeIf(row -> row.versions.table == table);
+        unindexRows(table);
         leases.forget(table);
         table.drop(at, history.rowsOf(table));
         adoptDropped(table);
+    }
+
+    /** Reads the table or the indexes, whichever is smaller. */
+    private void unindexRows(Table table) {
+        if (table.rowCount() < expiring.size() + claimed.size()) {
+            table.rows().values().stream()
+                    .map(RowVersions::row)
+                    .filter(Objects::nonNull)
+                    .forEach(this::unindex);
+        } else {
+            expiring.forget(table);
+            claimed.removeIf(row -> row.versions.table == table);
+        }
     }
 
     /** Keeps a dropped table for as long as the history refers to it. */

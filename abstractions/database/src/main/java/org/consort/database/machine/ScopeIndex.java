@@ -84,10 +84,11 @@ final class ScopeIndex {
         if (isEmpty()) {
             return false;
         }
-        for (NavigableSet<LockScope> queue : rangesFrom(with.from(), with.to().orElse(END))) {
-            if (queue.first().overlaps(with) && anyIn(queue, before, such)) {
-                return true;
-            }
+        if (ranges.anyMatch(
+                with.from(),
+                with.to().orElse(END),
+                queue -> queue.first().overlaps(with) && anyIn(queue, before, such))) {
+            return true;
         }
         NavigableMap<byte[], NavigableSet<LockScope>> near = with.to().isPresent()
                 ? points.subMap(with.from(), true, with.to().get(), false)
@@ -102,10 +103,8 @@ final class ScopeIndex {
 
     /** Whether any scope that covers a key matches. */
     boolean anyOver(byte[] key, Predicate<LockScope> such) {
-        for (NavigableSet<LockScope> queue : rangesFrom(key, key)) {
-            if (anyIn(queue, Long.MAX_VALUE, such)) {
-                return true;
-            }
+        if (!ranges.isEmpty() && ranges.anyMatch(key, key, queue -> anyIn(queue, Long.MAX_VALUE, such))) {
+            return true;
         }
         NavigableSet<LockScope> queue = points.get(key);
         return queue != null && anyIn(queue, Long.MAX_VALUE, such);

@@ -35,6 +35,8 @@ final class Table {
     final boolean isReserved;
     /** How many locks count against its reserve. */
     int reservedLocks;
+    /** How many scopes of locks, turns and permits refer to it, held or waiting. */
+    int scopeCount;
 
     private volatile long dropped;
     private volatile ConcurrentNavigableMap<byte[], RowVersions> versionsByKey =
@@ -149,6 +151,10 @@ final class Table {
                     "table '" + name + "' uses " + bytes + " of " + quota + " bytes, so " + more
                             + " more do not fit: delete rows, or raise its quota");
         }
+    }
+
+    long rowCount() {
+        return rows;
     }
 
     /** The approximate memory that its rows take. */

@@ -3,11 +3,9 @@ package org.consort.database.machine;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.consort.database.DatabaseError;
-import org.consort.internal.NameSuggestions;
 import org.consort.models.DeclinedException;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableDirectory {
 
-    private static final int SLOTS = 4 * Limits.TABLES;
+    private static final int SLOTS_PER_TABLE = 4;
 
     private @Nullable Table[] slots = new Table[16];
-    private volatile Map<String, Table> byName = Map.of();
+    private final Map<String, Table> byName = new ConcurrentSkipListMap<>();
 
     /** FNV-1a (Fowler, Noll, Vo 1991). */
     static int hash(byte[] name) {
@@ -55,12 +53,17 @@ final class TableDirectory {
 
     @Nullable
     Table lookUp(byte[] name) {
+        return slots[slotOf(name)];
+    }
+
+    /** The slot that has the table of this name, or the empty slot where that table belongs. */
+    private int slotOf(byte[] name) {
         int mask = slots.length - 1;
         int hash = hash(name);
         for (int slot = hash & mask; ; slot = slot + 1 & mask) {
             Table table = slots[slot];
             if (table == null || table.hash == hash && Arrays.equals(table.nameBytes, name)) {
-                return table;
+                return slot;
             }
         }
     }
@@ -71,45 +74,44 @@ final class TableDirectory {
         return byName.get(name);
     }
 
-    /** All tables, by name. Any thread. */
+    /** All tables, by name. Any thread; other threads than the group's may miss a concurrent change. */
     Collection<Table> tables() {
         return byName.values();
     }
 
+    /** A missing table is the normal case at the first write to a map, so the message must be cheap. */
     DeclinedException missing(String name) {
-        String likest = String.join("', '", NameSuggestions.to(name, byName.keySet()));
         return new DeclinedException(
-                DatabaseError.NO_SUCH_TABLE,
-                "there is no table '" + name + "': "
-                        + (likest.isEmpty() ? "create it first" : "closest match: '" + likest + "'"));
+                DatabaseError.NO_SUCH_TABLE, "there is no table '" + name + "': check the name, or create it first");
     }
 
     void add(Table table) {
-        Map<String, Table> more = new TreeMap<>(byName);
-        more.put(table.name, table);
-        publish(more);
+        byName.put(table.name, table);
+        if (SLOTS_PER_TABLE * byName.size() <= slots.length) {
+            insert(table);
+        } else {
+            slots = new Table[2 * slots.length];
+            byName.values().forEach(this::insert);
+        }
     }
 
     void remove(Table table) {
-        Map<String, Table> fewer = new TreeMap<>(byName);
-        fewer.remove(table.name);
-        publish(fewer);
+        byName.remove(table.name);
+        int slot = slotOf(table.nameBytes);
+        slots[slot] = null;
+        // A search stops at an empty slot, so the tables behind this slot have to be inserted again.
+        while (true) {
+            slot = slot + 1 & slots.length - 1;
+            Table following = slots[slot];
+            if (following == null) {
+                return;
+            }
+            slots[slot] = null;
+            insert(following);
+        }
     }
 
-    private void publish(Map<String, Table> tables) {
-        int size = 16;
-        while (size < 4 * tables.size() && size < SLOTS) {
-            size *= 2;
-        }
-        @Nullable Table[] next = new Table[size];
-        for (Table table : tables.values()) {
-            int slot = table.hash & size - 1;
-            while (next[slot] != null) {
-                slot = slot + 1 & size - 1;
-            }
-            next[slot] = table;
-        }
-        slots = next;
-        byName = Collections.unmodifiableMap(tables);
+    private void insert(Table table) {
+        slots[slotOf(table.nameBytes)] = table;
     }
 }

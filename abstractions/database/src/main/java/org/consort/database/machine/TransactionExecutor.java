@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -186,15 +187,9 @@ final class TransactionExecutor {
                             + " are no longer in the history: read again, and commit sooner");
         }
         checkNotDropped(table, since, DatabaseError.CONFLICT);
-        RowVersion commit = store.history().after(since);
-        while (commit != null) {
-            for (RowVersion version = commit; version != null; version = version.sibling) {
-                if (version.versions.table == table && isIn(version.versions.key, from, to)) {
-                    throw conflict(table, version.versions.key, "it was written at revision " + version.revision);
-                }
-            }
-            commit = store.history().after(commit.revision);
-        }
+        store.history().anyWrittenAfter(since, table, from, to).ifPresent(row -> {
+            throw conflict(table, row.key, "it was written at revision " + Objects.requireNonNull(row.head).revision);
+        });
     }
 
     private void put(RowKey rowKey, ByteReader in) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -219,6 +220,12 @@ final class WriteHistory {
 
     /** The rows of a table that the history refers to, in the order of their keys. Group's thread. */
     List<RowVersions> rowsOf(Table table) {
+        if (table.rowCount() < size()) {
+            // Dropping a small table must not read the writes to all other tables.
+            return table.rows().values().stream()
+                    .filter(versions -> isWrittenAfter(versions, lastDropped))
+                    .toList();
+        }
         Map<byte[], RowVersions> rows = new TreeMap<>(SortedRows.KEY_ORDER);
         for (long at = indexAfter(table.created, next); at < next; at++) {
             for (RowVersion version = slot(at); version != null; version = version.sibling) {
@@ -228,6 +235,37 @@ final class WriteHistory {
             }
         }
         return List.copyOf(rows.values());
+    }
+
+    /**
+     * Finds a row of a range that was written after a revision, which must not be below the floor. Reads the range and
+     * the later writes in turn, because either one has the answer, and either one can be long. Group's thread.
+     */
+    Optional<RowVersions> anyWrittenAfter(long revision, Table table, byte[] from, Optional<byte[]> to) {
+        if (!TransactionExecutor.isIn(from, from, to)) {
+            return Optional.empty();
+        }
+        Iterator<RowVersions> range = table.rows(from, to).values().iterator();
+        for (long at = indexAfter(revision, next); at < next; at++) {
+            for (RowVersion version = slot(at); version != null; version = version.sibling) {
+                if (version.versions.table == table && TransactionExecutor.isIn(version.versions.key, from, to)) {
+                    return Optional.of(version.versions);
+                }
+                if (!range.hasNext()) {
+                    return Optional.empty();
+                }
+                RowVersions row = range.next();
+                if (isWrittenAfter(row, revision)) {
+                    return Optional.of(row);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isWrittenAfter(RowVersions row, long revision) {
+        RowVersion newest = row.head;
+        return newest != null && newest.revision > revision;
     }
 
     /**

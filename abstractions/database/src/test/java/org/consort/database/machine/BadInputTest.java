@@ -39,7 +39,7 @@ class BadInputTest {
     void a_table_that_is_not_there_is_refused_to_who_reads_too() {
         Outcome<Optional<Row>> reply = cluster.settled(Outcome.of(database.read("seat", KEY)));
         assertEquals(Optional.of(DatabaseError.NO_SUCH_TABLE), reply.rejection());
-        assertTrue(reply.toString().contains("'seats'"), reply.toString());
+        assertTrue(reply.toString().contains("'seat'"), reply.toString());
         assertEquals(Optional.empty(), cluster.settled(database.read("seats", KEY)));
     }
 

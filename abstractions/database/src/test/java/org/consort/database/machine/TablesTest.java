@@ -10,9 +10,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.consort.ConsortException;
@@ -24,6 +26,8 @@ import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
+import org.consort.database.LockRequest;
 import org.consort.database.Row;
 import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
@@ -56,11 +60,10 @@ class TablesTest {
     }
 
     @Test
-    void a_table_that_is_not_there_is_refused_with_the_nearest_name() {
-        cluster.settled(a.create("accounts"));
+    void a_table_that_is_not_there_is_refused() {
         Outcome<Long> reply = cluster.settled(Outcome.of(a.put("acounts", Key.of("k"), new byte[1])));
         assertEquals(Optional.of(DatabaseError.NO_SUCH_TABLE), reply.rejection());
-        assertTrue(reply.toString().contains("'accounts"), reply.toString());
+        assertTrue(reply.toString().contains("'acounts'"), reply.toString());
         assertEquals(
                 Optional.of(DatabaseError.TABLE_EXISTS),
                 cluster.settled(Outcome.of(b.create("t"))).rejection());
@@ -542,6 +545,54 @@ class TablesTest {
 
     private Table table() {
         return store().directory().get("t");
+    }
+
+    @Test
+    void a_range_is_unchanged_exactly_if_none_of_its_rows_was_written_or_deleted() {
+        Random random = new Random(1);
+        long[] writtenAt = new long[10];
+        long first = a.revision();
+        for (int step = 0; step < 200; step++) {
+            int row = random.nextInt(writtenAt.length);
+            boolean deletes =
+                    random.nextBoolean() && a.get("t", Key.of("k" + row)).isPresent();
+            writtenAt[row] = deletes ? cluster.settled(a.delete("t", Key.of("k" + row))) : put("k" + row, "v");
+            long since = Math.max(first, a.revision() - random.nextInt(20));
+            int from = random.nextInt(writtenAt.length - 1);
+            int to = from + 1 + random.nextInt(writtenAt.length - 1 - from);
+
+            Transaction check = Transaction.builder()
+                    .ifUnchanged("t", KeyRange.of("k" + from, "k" + to), since)
+                    .build();
+
+            assertEquals(
+                    Arrays.stream(writtenAt, from, to).allMatch(revision -> revision <= since),
+                    cluster.settled(Outcome.of(a.submit(check))).isDone());
+        }
+    }
+
+    @Test
+    void the_rows_of_a_small_table_do_not_expire_after_it_was_dropped() {
+        cluster.settled(a.create("small"));
+        cluster.settled(a.submit(Transaction.builder()
+                .put("small", Key.of("k"), bytes("v"), Duration.ofMillis(100))
+                .put("t", Key.of("k"), bytes("v"), Duration.ofHours(1))
+                .build()));
+
+        long dropped = cluster.settled(a.drop("small"));
+        cluster.tick(10);
+
+        assertEquals(dropped, a.revision());
+    }
+
+    @Test
+    void one_lock_can_be_looked_up_until_it_is_released() {
+        LockHandle handle = cluster.settled(a.lock(LockRequest.exclusive("t", Key.of("k"))));
+        assertEquals(cluster.settled(b.locks()).stream().findFirst(), cluster.settled(b.lockInfo(handle.lock())));
+
+        cluster.settled(a.unlock(handle));
+
+        assertEquals(Optional.empty(), cluster.settled(b.lockInfo(handle.lock())));
     }
 
     private long put(String key, String value) {

@@ -148,11 +148,11 @@ final class EquilibriumApi implements Equilibrium {
         }
         SettledSubscription subscription = new SettledSubscription(
                 Names.check("name", name), check(kind), epsilon, (SettledListener<Object>) listener);
-        registry.subscriptions().add(subscription);
+        registry.subscribe(subscription);
         notifyMachine(machine -> machine.onSubscribed(subscription));
         return () -> {
             subscription.close();
-            registry.subscriptions().remove(subscription);
+            registry.unsubscribe(subscription);
         };
     }
 

@@ -1,9 +1,11 @@
 package org.consort.equilibrium.machine;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * The agreements of a group at one member, and the view to which their reports belong. Changed on the group's thread;
@@ -12,7 +14,7 @@ import java.util.TreeMap;
 final class EquilibriumState {
 
     private final Map<Long, AgreementState> byId = new TreeMap<>();
-    private volatile Map<String, AgreementState> byName = Map.of();
+    private final Map<String, AgreementState> byName = new ConcurrentSkipListMap<>();
     private long view;
 
     /** Index of the view to which the reports belong; 0 before the first view. */
@@ -24,9 +26,9 @@ final class EquilibriumState {
         view = index;
     }
 
-    /** The agreements by name: a map that never changes. Any thread. */
+    /** The agreements by name. Any thread. */
     Map<String, AgreementState> byName() {
-        return byName;
+        return Collections.unmodifiableMap(byName);
     }
 
     Optional<AgreementState> named(String name) {
@@ -44,17 +46,11 @@ final class EquilibriumState {
 
     void add(AgreementState agreement) {
         byId.put(agreement.log().id(), agreement);
-        publish();
+        byName.put(agreement.log().name(), agreement);
     }
 
     void remove(AgreementState agreement) {
         byId.remove(agreement.log().id());
-        publish();
-    }
-
-    private void publish() {
-        Map<String, AgreementState> all = new TreeMap<>();
-        byId.values().forEach(agreement -> all.put(agreement.log().name(), agreement));
-        byName = all;
+        byName.remove(agreement.log().name());
     }
 }

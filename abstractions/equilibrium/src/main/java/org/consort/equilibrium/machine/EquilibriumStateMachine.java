@@ -217,7 +217,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     }
 
     private List<SettledSubscription> subscriptions(AgreementState agreement) {
-        return registry.subscriptions().stream()
+        return registry.subscriptions(agreement.log().name()).stream()
                 .filter(subscription -> registry.isVisible(this) && subscription.isOf(agreement.log()))
                 .toList();
     }
@@ -322,11 +322,12 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
 
     /** Notifies a new subscription of the values that are settled now. Group's thread. */
     void onSubscribed(SettledSubscription subscription) {
-        for (AgreementState agreement : state.all()) {
-            if (subscription.isOf(agreement.log())) {
-                agreement.log().settled().ifPresent(now -> subscription.settled(context(), agreement.status(now)));
-            }
-        }
+        state.named(subscription.name())
+                .filter(agreement -> subscription.isOf(agreement.log()))
+                .ifPresent(agreement -> agreement
+                        .log()
+                        .settled()
+                        .ifPresent(now -> subscription.settled(context(), agreement.status(now))));
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.consort.equilibrium.machine;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.consort.Registration;
@@ -16,7 +17,7 @@ import org.consort.models.ModelRegistry;
 final class LocalRegistry extends ModelRegistry<EquilibriumStateMachine, EquilibriumCounters> {
 
     private final LocalProposals proposals = new LocalProposals();
-    private final List<SettledSubscription> subscriptions = new CopyOnWriteArrayList<>();
+    private final Map<String, List<SettledSubscription>> subscriptions = new ConcurrentHashMap<>();
     private final Map<String, MoveFunction> moveFunctions = new ConcurrentHashMap<>();
 
     LocalRegistry() {
@@ -27,8 +28,30 @@ final class LocalRegistry extends ModelRegistry<EquilibriumStateMachine, Equilib
         return proposals;
     }
 
+    /** All subscriptions, by the name of their agreement and then by their age. */
     List<SettledSubscription> subscriptions() {
-        return subscriptions;
+        return new TreeMap<>(subscriptions)
+                .values().stream().flatMap(List::stream).toList();
+    }
+
+    /** The subscriptions to agreements of this name, the oldest first. */
+    List<SettledSubscription> subscriptions(String name) {
+        return subscriptions.getOrDefault(name, List.of());
+    }
+
+    void subscribe(SettledSubscription subscription) {
+        subscriptions.compute(subscription.name(), (name, known) -> {
+            List<SettledSubscription> more = known == null ? new CopyOnWriteArrayList<>() : known;
+            more.add(subscription);
+            return more;
+        });
+    }
+
+    void unsubscribe(SettledSubscription subscription) {
+        subscriptions.computeIfPresent(subscription.name(), (name, known) -> {
+            known.remove(subscription);
+            return known.isEmpty() ? null : known;
+        });
     }
 
     Optional<MoveFunction> moveFunction(String name) {

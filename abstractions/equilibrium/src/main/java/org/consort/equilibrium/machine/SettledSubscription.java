@@ -23,6 +23,11 @@ final class SettledSubscription {
         this.listener = listener;
     }
 
+    /** The name of its agreement. Any thread. */
+    String name() {
+        return name;
+    }
+
     boolean isOf(AgreementLog log) {
         return name.equals(log.name()) && kind.equals(log.kind());
     }

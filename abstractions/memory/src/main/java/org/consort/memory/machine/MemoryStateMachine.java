@@ -119,7 +119,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
                             + " bytes, and the smallest member's memory budget, or memory.limit.bytes, allows "
                             + limit);
         }
-        if (regions.all().size() >= Limits.REGIONS) {
+        if (regions.byName().size() >= Limits.REGIONS) {
             throw new DeclinedException(
                     MemoryError.LIMIT, "the limit of " + Limits.REGIONS + " regions is reached: drop one first");
         }

@@ -5,9 +5,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consort.internal.NameSuggestions;
 import org.consort.memory.MemoryError;
 import org.consort.models.DeclinedException;
 import org.jspecify.annotations.Nullable;
@@ -16,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class Regions {
 
     private final Map<Long, RegionBytes> byId = new HashMap<>();
-    private volatile Map<String, RegionBytes> byName = Map.of();
+    private final Map<String, RegionBytes> byName = new ConcurrentSkipListMap<>();
     private final AtomicLong heldBytes = new AtomicLong();
     private long sizeBytes;
 
     /** All regions, by name. Any thread. */
     Map<String, RegionBytes> byName() {
-        return byName;
+        return Collections.unmodifiableMap(byName);
     }
 
     /** The region of this name; null if there is none. Any thread. */
@@ -71,16 +70,14 @@ final class Regions {
     /**
      * The region of this name.
      *
-     * @throws DeclinedException if there is none; the message names the nearest
+     * @throws DeclinedException if there is none
      */
     RegionBytes named(String name) {
         RegionBytes found = byName.get(name);
         if (found == null) {
-            String likest = String.join("', '", NameSuggestions.to(name, byName.keySet()));
             throw new DeclinedException(
                     MemoryError.NO_SUCH_REGION,
-                    "there is no region '" + name + "': "
-                            + (likest.isEmpty() ? "create it first" : "closest match: '" + likest + "'"));
+                    "there is no region '" + name + "': check the name, or create it first");
         }
         return found;
     }
@@ -88,17 +85,13 @@ final class Regions {
     void add(RegionBytes region) {
         byId.put(region.id(), region);
         sizeBytes += region.sizeBytes();
-        Map<String, RegionBytes> more = new TreeMap<>(byName);
-        more.put(region.name(), region);
-        byName = Collections.unmodifiableMap(more);
+        byName.put(region.name(), region);
     }
 
     void remove(RegionBytes region) {
         byId.remove(region.id());
         sizeBytes -= region.sizeBytes();
-        Map<String, RegionBytes> fewer = new TreeMap<>(byName);
-        fewer.remove(region.name());
-        byName = Collections.unmodifiableMap(fewer);
+        byName.remove(region.name());
         region.close();
     }
 

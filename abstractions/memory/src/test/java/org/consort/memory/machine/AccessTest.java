@@ -187,7 +187,7 @@ class AccessTest {
         assertRefused(MemoryError.NO_SUCH_REGION, none.getVolatile(NumberType.LONG, 0));
         assertRefused(MemoryError.NO_SUCH_REGION, none.getAcquire(NumberType.LONG, 0));
         Outcome<Long> reply = cluster.settled(Outcome.of(memory.drop("rr")));
-        assertTrue(reply.toString().contains("closest match: 'r'"), reply.toString());
+        assertTrue(reply.toString().contains("there is no region 'rr'"), reply.toString());
     }
 
     @Test

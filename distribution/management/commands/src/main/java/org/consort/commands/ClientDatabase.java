@@ -152,9 +152,8 @@ final class ClientDatabase {
      * database.
      */
     private void checkLock(LockHandle handle) throws InterruptedException {
-        LockInfo lock = Outcomes.done(request, database::locks).value().stream()
-                .filter(info -> info.lock() == handle.lock())
-                .findFirst()
+        LockInfo lock = Outcomes.done(request, () -> database.lockInfo(handle.lock()))
+                .value()
                 .orElseThrow(() -> Refusals.refused(
                         DatabaseError.STALE_TOKEN.name(),
                         "lock " + handle.lock() + " is no longer held: request it again"));

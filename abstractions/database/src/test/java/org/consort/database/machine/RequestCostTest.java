@@ -1,0 +1,113 @@
+package org.consort.database.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import org.consort.Member;
+import org.consort.Outcome;
+import org.consort.database.Database;
+import org.consort.database.DatabaseError;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockRequest;
+import org.consort.database.Transaction;
+import org.consort.testkit.abstraction.ClusterNode;
+import org.consort.testkit.abstraction.ModelCluster;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A small request stays cheap in a large database. The tests measure the processor time of their own thread, which does
+ * not depend on the load of the machine. Each limit is many times what the requests need.
+ */
+class RequestCostTest {
+
+    private static final Duration LIMIT = Duration.ofSeconds(1);
+    private static final byte[] VALUE = {1};
+
+    private final SingleMember cluster = new SingleMember();
+    private final Database database = (Database) cluster.nodes.get(0).model.api();
+
+    @Test
+    void a_write_to_a_missing_table_does_not_read_the_other_tables() {
+        repeat(1000, i -> database.create("a-table-with-a-name-that-is-as-long-as-that-of-a-tenant-" + i));
+
+        assertCheap(() -> repeat(
+                200,
+                i -> Outcome.of(database.put("missing-" + "x".repeat(40), key(i), VALUE))
+                        .thenAccept(outcome ->
+                                assertEquals(Optional.of(DatabaseError.NO_SUCH_TABLE), outcome.rejection()))));
+    }
+
+    @Test
+    void a_check_of_a_small_range_does_not_read_the_whole_history() {
+        long since = fillHistory();
+        Transaction.Builder checks = Transaction.builder();
+        for (int i = 0; i < 1000; i++) {
+            checks.ifUnchanged("rows", KeyRange.prefix("other" + i), since);
+        }
+
+        assertCheap(() -> repeat(20, i -> database.submit(checks.build())));
+    }
+
+    @Test
+    void dropping_an_empty_table_does_not_read_the_history_or_the_rows_and_locks_of_other_tables() {
+        repeat(1000, i -> database.create("empty" + i));
+        fillHistory();
+        repeat(5000, i -> database.lock(LockRequest.exclusive("rows", key(i))));
+
+        assertCheap(() -> repeat(1000, i -> database.drop("empty" + i)));
+    }
+
+    /** Returns the revision before the writes. */
+    private long fillHistory() {
+        long before = cluster.settled(database.create("rows"));
+        repeat(50, batch -> {
+            Transaction.Builder rows = Transaction.builder();
+            for (int i = 0; i < 1000; i++) {
+                rows.put("rows", key(1000 * batch + i), VALUE, Duration.ofHours(1));
+            }
+            return database.submit(rows.build());
+        });
+        return before;
+    }
+
+    private void repeat(int times, IntFunction<CompletableFuture<?>> request) {
+        for (int i = 0; i < times; i++) {
+            cluster.settled(request.apply(i));
+        }
+    }
+
+    private static void assertCheap(Runnable requests) {
+        long beforeNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        requests.run();
+        Duration taken = Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - beforeNanos);
+        assertTrue(taken.compareTo(LIMIT) < 0, "the requests took " + taken.toMillis() + " ms of processor time");
+    }
+
+    private static Key key(int number) {
+        return Key.of("k" + number);
+    }
+
+    /** Unlike {@link Cluster}, it does not save the state after each entry. */
+    private static final class SingleMember extends ModelCluster<ClusterNode<DatabaseStateMachine>> {
+
+        SingleMember() {
+            super(1);
+            start();
+        }
+
+        @Override
+        protected ClusterNode<DatabaseStateMachine> newNode(Member member) {
+            return new ClusterNode<>(
+                    this,
+                    member,
+                    group -> new DatabaseModel(group, 1, new HeapLimit(Cluster.HEAP_BYTES)),
+                    DatabaseStateMachine.class) {};
+        }
+    }
+}
