@@ -167,4 +167,13 @@ public interface StateMachineContext {
 
     /** Ends the condition with this key, and logs that. Does nothing if the key is not raised. */
     void clear(String key);
+
+    /**
+     * Logs an exception that the model has handled, with its stack trace. Use it for an exception from the
+     * application's code that leaves no lasting {@linkplain #raise condition}. The host logs at most ten of them in ten
+     * seconds for each model, and counts the others.
+     *
+     * @param what names the code that has failed, and says what the model did about it
+     */
+    void logFailure(String what, Throwable cause);
 }

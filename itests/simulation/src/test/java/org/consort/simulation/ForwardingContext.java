@@ -103,4 +103,9 @@ abstract class ForwardingContext implements StateMachineContext {
     public void clear(String key) {
         context.clear(key);
     }
+
+    @Override
+    public void logFailure(String what, Throwable cause) {
+        context.logFailure(what, cause);
+    }
 }

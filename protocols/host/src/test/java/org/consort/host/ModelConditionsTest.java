@@ -140,6 +140,23 @@ class ModelConditionsTest {
         assertFalse(log.contains("the second cause"), log);
     }
 
+    @Test
+    void a_flood_of_failures_is_logged_in_part_and_counted() {
+        cluster.startAll("a");
+
+        String log = logOf(() -> {
+            for (int i = 0; i < 25; i++) {
+                context("a").logFailure("a handler has failed", new IllegalStateException("planted"));
+            }
+            cluster.network.run(10_001);
+            context("a").logFailure("a handler has failed", new IllegalStateException("the last one"));
+        });
+
+        assertEquals(
+                11, log.lines().filter(line -> line.contains("CONSORT-H127")).count(), log);
+        assertTrue(log.contains("omitted=15") && log.contains("IllegalStateException: the last one"), log);
+    }
+
     private static String logOf(Runnable action) {
         PrintStream before = System.err;
         ByteArrayOutputStream log = new ByteArrayOutputStream();

@@ -237,6 +237,7 @@ final class Participant {
             step.run();
         } catch (RuntimeException | OutOfMemoryError e) {
             endTransfer();
+            node.logFailure("communicator '" + name + "' can't process the data of an operation, and is revoked", e);
             revoke(requireNonNull(current), "it can't process the data: " + e);
         }
     }

@@ -71,6 +71,10 @@ final class Participants implements CommunicatorState.Events {
         context.complete(task);
     }
 
+    void logFailure(String what, Throwable cause) {
+        context.logFailure(what, cause);
+    }
+
     boolean isStopped() {
         return isStopped;
     }

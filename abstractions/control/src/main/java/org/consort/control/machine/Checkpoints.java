@@ -179,6 +179,9 @@ final class Checkpoints {
         private int chunkBytes = sizes.chunkBytes();
         private boolean isRefused;
 
+        /** The handler that was asked for its state. Another one may have replaced it since. */
+        private Optional<RegisteredHandler> handler = Optional.empty();
+
         Upload(String type, CheckpointProgress progress) {
             this.type = type;
             this.progress = progress;
@@ -186,14 +189,16 @@ final class Checkpoints {
 
         void start() {
             uploads.put(type, this);
+            handler = handlers.attached(type);
             setAlarm();
             // If an earlier step of the handler has failed, its ejection comes first. The host then refuses the chunks.
             handlers.capture(type)
                     .whenComplete((bytes, failure) -> unlessEnded(() -> {
                         if (failure != null) {
-                            giveUp("the handler can't return its state: " + failure);
+                            handlerFailed("the handler can't return its state: " + failure);
                         } else if (bytes.length > Limits.STATE_BYTES) {
-                            giveUp("the state has " + bytes.length + " bytes; the limit is " + Limits.STATE_BYTES);
+                            handlerFailed(
+                                    "the state has " + bytes.length + " bytes; the limit is " + Limits.STATE_BYTES);
                         } else {
                             state = bytes;
                             send();
@@ -230,8 +235,13 @@ final class Checkpoints {
             if (isRefused) {
                 send();
             } else if (state == null && context.nanoTime() - startNanos >= TimeUnit.SECONDS.toNanos(CAPTURE_SECONDS)) {
-                giveUp("the handler has been busy for " + CAPTURE_SECONDS + " seconds");
+                handlerFailed("the handler has been busy for " + CAPTURE_SECONDS + " seconds");
             }
+        }
+
+        private void handlerFailed(String why) {
+            handler.ifPresent(failed -> handlers.checkpointFailed(failed, why));
+            giveUp(why);
         }
 
         void giveUp(String why) {

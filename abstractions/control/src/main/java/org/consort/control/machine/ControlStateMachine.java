@@ -16,6 +16,7 @@ import org.consort.View;
 import org.consort.control.ChangeExecution;
 import org.consort.control.CommitRule;
 import org.consort.control.Decision;
+import org.consort.control.DecisionFunction;
 import org.consort.control.Result;
 import org.consort.models.ModelStateMachine;
 import org.consort.models.Names;
@@ -309,7 +310,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
             List<Result> results = change.results();
             registry.decisionFunction(rule.name())
                     .ifPresent(judgement -> context().work(() -> {
-                        boolean commits = registry.evaluate(judgement, results);
+                        boolean commits = commits(rule.name(), judgement, results);
                         submit(new ByteWriter(16)
                                 .putByte(VERDICT)
                                 .putLong(change.index())
@@ -318,6 +319,17 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         }
         // Try again later: the function may not be registered yet, and the verdict may be rejected.
         context().callAfter(RETRY_NANOS, change.index() << 1 | 1);
+    }
+
+    /** Calls a decision function. If it throws, the change does not commit. Worker thread. */
+    private boolean commits(String rule, DecisionFunction function, List<Result> results) {
+        try {
+            return function.commits(results);
+        } catch (Exception e) {
+            counters.handlerFailures.increment();
+            context().logFailure("decision function '" + rule + "' failed, which counts as a rollback", e);
+            return false;
+        }
     }
 
     private void decide(PendingChange change, Decision.Status status, long index) {

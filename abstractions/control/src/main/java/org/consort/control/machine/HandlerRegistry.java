@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.consort.Group.Condition;
 import org.consort.MemberId;
 import org.consort.control.ChangeExecution;
 import org.consort.control.ChangeHandler;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * inline handlers directly.
  */
 final class HandlerRegistry {
+
+    private static final String BACKLOG_KEY = "steps";
 
     private final StateMachineContext context;
     private final LocalRegistry registry;
@@ -190,6 +193,7 @@ final class HandlerRegistry {
         }
         int unfinished = registry.executor().unfinished();
         if (unfinished > Limits.STEPS) {
+            reportBacklog();
             answer.accept(TargetAnswer.failed("member " + self.name() + " is " + unfinished
                     + " steps behind: its handlers are too slow, or one never returns"));
             return;
@@ -286,7 +290,30 @@ final class HandlerRegistry {
     /** See {@link HandlerSlot#checkpoint}. */
     void checkpoint(String type, byte[] state, long laterBytes) {
         counters.checkpoints.increment();
+        context.clear(checkpointKey(type));
         slot(type).checkpoint(state, laterBytes);
+    }
+
+    /** The handler that serves a type now. */
+    Optional<RegisteredHandler> attached(String type) {
+        return slot(type).registered();
+    }
+
+    /** Reports this member's handler until it is replaced, or some member has written a checkpoint of its type. */
+    void checkpointFailed(RegisteredHandler registered, String why) {
+        String type = registered.type();
+        if (isAttached(registered)) {
+            context.raise(
+                    checkpointKey(type),
+                    new Condition(
+                            Condition.Kind.MODEL_DEGRADED,
+                            "change type '" + type + "' could not write a checkpoint, because " + why
+                                    + ". Without one, its changes will be refused: fix the handler"));
+        }
+    }
+
+    private static String checkpointKey(String type) {
+        return "checkpoint of " + type;
     }
 
     /** The current state of all types; see {@link SavedHandlerState}. */
@@ -328,6 +355,7 @@ final class HandlerRegistry {
             return;
         }
         slot.registered().ifPresent(closed -> {
+            context.clear(checkpointKey(type));
             rollBackUndecided(closed);
             slot.detach(capture(closed));
         });
@@ -388,7 +416,7 @@ final class HandlerRegistry {
                     state.complete(copy);
                 }
             } catch (Throwable e) {
-                counters.handlerFailures.increment();
+                failed(type, "failed to return its snapshot, so the last checkpoint is used", e);
                 state.completeExceptionally(e);
             }
         };
@@ -411,11 +439,11 @@ final class HandlerRegistry {
         try {
             return new InlineChangeCodec.Done(true, resultOf(handler.apply(execution)));
         } catch (Exception | AssertionError e) {
-            counters.handlerFailures.increment();
+            failed(execution.type(), "failed to apply an inline change", e);
             return new InlineChangeCodec.Done(false, InlineChangeCodec.text(e.toString()));
         } catch (Throwable e) {
             // Other members may not have had this error, so this member's state may lack the change.
-            counters.handlerFailures.increment();
+            failed(execution.type(), "failed with an error, so this member has to rejoin", e);
             eject("an inline handler failed with " + e
                     + ": a class or resource is missing in its bundle or in this JVM");
             return new InlineChangeCodec.Done(false, InlineChangeCodec.text(e.toString()));
@@ -456,9 +484,28 @@ final class HandlerRegistry {
         };
     }
 
+    private void reportBacklog() {
+        context.raise(
+                BACKLOG_KEY,
+                new Condition(
+                        Condition.Kind.MODEL_DEGRADED,
+                        "this node prepares no changes, because its control handlers are more than " + Limits.STEPS
+                                + " steps behind: look for a handler that is slow or never returns"));
+        // The last step may have finished before the condition was raised.
+        clearBacklogIfShort();
+    }
+
+    /** Waits for half of the limit, so that a backlog near the limit does not flood the log. Any thread. */
+    private void clearBacklogIfShort() {
+        if (registry.executor().unfinished() <= Limits.STEPS / 2) {
+            context.clear(BACKLOG_KEY);
+        }
+    }
+
     private void work(Runnable task) {
         context.work(() -> {
             task.run();
+            present().clearBacklogIfShort();
             // The workers of a node that has left accept no new tasks, so this one runs the remaining steps.
             registry.executor().helpUntil(() -> !present().stopped);
         });
@@ -472,12 +519,18 @@ final class HandlerRegistry {
         try {
             step.run();
         } catch (Throwable e) {
-            counters.handlerFailures.increment();
+            failed(registered.type(), "failed in commit, rollback or restore", e);
             if (!registered.isReleased()) {
                 eject("handler of change type '" + registered.type() + "' failed in a step that must not "
                         + "fail, so this member's state can't be trusted: " + e);
             }
         }
+    }
+
+    /** Any thread. */
+    private void failed(String type, String how, Throwable cause) {
+        counters.handlerFailures.increment();
+        context.logFailure("the handler of change type '" + type + "' " + how, cause);
     }
 
     /** Ejects the present incarnation, which may have taken over the handlers' state from this one. Any thread. */

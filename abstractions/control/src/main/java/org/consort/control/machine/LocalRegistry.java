@@ -14,7 +14,6 @@ import org.consort.Registration;
 import org.consort.control.Decision;
 import org.consort.control.DecisionFunction;
 import org.consort.control.Handler;
-import org.consort.control.Result;
 import org.consort.models.ModelRegistry;
 import org.consort.models.PendingCallers;
 import org.consort.spi.Blocking;
@@ -126,16 +125,6 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
 
     Optional<DecisionFunction> decisionFunction(String name) {
         return Optional.ofNullable(decisionFunctions.get(name));
-    }
-
-    /** Calls a decision function. If it throws, the change does not commit. */
-    boolean evaluate(DecisionFunction decisionFunction, List<Result> results) {
-        try {
-            return decisionFunction.commits(results);
-        } catch (Exception e) {
-            counters().handlerFailures.increment();
-            return false;
-        }
     }
 
     /** The callers that wait for changes. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.consort.Outcome;
 import org.consort.control.Change;
 import org.consort.control.Decision;
@@ -59,11 +60,26 @@ class CheckpointsTest {
         Outcome.NotExecuted<?> refusal = assertInstanceOf(Outcome.NotExecuted.class, submit(a, Recorder.LINES));
         assertEquals(Outcome.Reason.BUSY, refusal.reason());
         assertTrue(refusal.detail().matches(".*member a.*planted"), refusal.detail());
+        assertTrue(a.conditions().toString().matches(".*MODEL_DEGRADED.*planted.*"), a.conditions()::toString);
+        assertEquals("planted", a.loggedFailures().get(0).getMessage());
 
         a.handler(Recorder.LINES).snapshotFails = false;
         assertInstanceOf(Outcome.NotExecuted.class, submit(a, Recorder.LINES));
+        assertEquals(Map.of(), a.conditions());
         commit(a, Recorder.LINES, 1);
         assertSurvives(Recorder.LINES);
+    }
+
+    @Test
+    void the_condition_for_a_failed_checkpoint_ends_when_the_handler_is_closed() {
+        a.handler(Recorder.LINES).snapshotFails = true;
+        commit(a, Recorder.LINES, 10);
+        assertEquals(1, a.conditions().size());
+
+        a.handler(Recorder.LINES).registration.close();
+        log.settle();
+
+        assertEquals(Map.of(), a.conditions());
     }
 
     @ParameterizedTest

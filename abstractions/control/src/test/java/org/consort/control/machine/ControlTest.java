@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.consort.Outcome;
@@ -16,6 +17,7 @@ import org.consort.control.Change;
 import org.consort.control.ChangeHandler;
 import org.consort.control.CommitRule;
 import org.consort.control.Decision;
+import org.consort.control.DecisionFunction;
 import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
 import org.consort.control.Result;
@@ -227,6 +229,38 @@ class ControlTest {
 
         assertEquals(List.of(log.get("b").self()), log.get("b").ejected());
         assertEquals(List.of(), log.get("a").ejected());
+        assertEquals(
+                OutOfMemoryError.class, log.get("b").loggedFailures().get(0).getClass());
+    }
+
+    @Test
+    void a_member_whose_handlers_are_far_behind_has_a_condition_until_they_have_caught_up() {
+        TestMember a = log.get("a");
+        for (int i = 0; i <= Limits.STEPS; i++) {
+            // No worker runs these steps before the cluster settles.
+            a.machine.handlers().capture(Recorder.LOOSE);
+        }
+        a.control().submit(Change.of(Recorder.LOOSE, "x"));
+        log.orderAll();
+        a.step();
+        assertTrue(a.conditions().toString().contains("steps behind"), a.conditions()::toString);
+
+        log.settle();
+
+        assertEquals(Map.of(), a.conditions());
+    }
+
+    @Test
+    void an_exception_of_a_decision_function_is_logged() {
+        RuntimeException planted = new IllegalStateException("planted");
+        log.get("a").control().register("broken", (DecisionFunction) results -> {
+            throw planted;
+        });
+
+        assertFalse(
+                decide(change("x").decidedBy(new CommitRule.Named("broken"))).committed());
+
+        assertEquals(List.of(planted), log.get("a").loggedFailures());
     }
 
     private void settleAllBut(TestMember stuck) {
@@ -306,6 +340,7 @@ class ControlTest {
         Decision decision = decide(Change.of("inline", "x"));
 
         assertTrue(decision.results().get(0).reason().contains("planted"), decision.toString());
+        assertEquals("planted", log.get("b").loggedFailures().get(0).getMessage());
     }
 
     @SuppressWarnings("unchecked")

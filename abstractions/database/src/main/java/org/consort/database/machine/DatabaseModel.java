@@ -12,10 +12,11 @@ import org.consort.spi.model.StateMachineContext;
  */
 final class DatabaseModel implements Model {
 
-    private final LocalRegistry registry = new LocalRegistry();
+    private final LocalRegistry registry;
     private final DatabaseApi api;
 
     DatabaseModel(Group group, int attempts, HeapLimit limit) {
+        this.registry = new LocalRegistry(limit);
         this.api = new DatabaseApi(group, registry, attempts, limit);
     }
 

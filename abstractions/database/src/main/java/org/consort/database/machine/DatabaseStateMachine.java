@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.consort.Delivery;
 import org.consort.ErrorCode;
+import org.consort.Group.Condition;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
@@ -43,6 +44,11 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(Limits.TICK_MILLIS);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final String SIZE_KEY = "rows";
+    private static final Condition NEARLY_FULL = new Condition(
+            Condition.Kind.STORE_NEARLY_FULL,
+            "the rows of the database take more than 90 % of 'database.limit.bytes', at which writes are refused:"
+                    + " delete rows, or raise the limit at all nodes");
 
     private final LocalRegistry registry;
     private final OutageMeter outages;
@@ -50,6 +56,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     private long epoch;
     private long line;
     private boolean isOldest;
+    private boolean isNearlyFull;
 
     /** The token of the last alarm, which is the tick before the one that it submits. */
     private long armed = -1;
@@ -94,9 +101,21 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         state.store().history().release(registry.watchers().readUpTo());
         long ticks = state.store().ticks();
         ByteBuffer response = dispatch(entry, in);
-        context().memory().reportState(state.store().heldBytes());
+        reportSize();
         outages.applied(entry, state.store().ticks() != ticks, state);
         return entry.isLocal() && !response.hasRemaining() ? Responses.number(revision(entry)) : response;
+    }
+
+    private void reportSize() {
+        context().memory().reportState(state.store().heldBytes());
+        if (isNearlyFull != registry.limit().isNearlyReached(state.store().heapBytes())) {
+            isNearlyFull = !isNearlyFull;
+            if (isNearlyFull) {
+                context().raise(SIZE_KEY, NEARLY_FULL);
+            } else {
+                context().clear(SIZE_KEY);
+            }
+        }
     }
 
     private long revision(Entry entry) {
@@ -557,7 +576,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             armed = -1;
             overdue = -1;
         });
-        context().memory().reportState(state.store().heldBytes());
+        reportSize();
         if (registry.isVisible(this)) {
             serve();
         }

@@ -14,6 +14,11 @@ record HeapLimit(long bytes) {
 
     static final long FROM_BUDGET = -1;
 
+    /** Whether rows of this size take 90 % of a configured limit. The host watches a limit from the budget. */
+    boolean isNearlyReached(long rowBytes) {
+        return bytes != FROM_BUDGET && rowBytes > bytes - bytes / 10;
+    }
+
     /** Returns the entry for a request that may write rows. */
     ByteBuffer entry(ByteBuffer request, DatabaseStateMachine machine) {
         MemoryBudget budget = machine.context().memory();

@@ -20,8 +20,15 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
     private final OrphanedLocks orphans = new OrphanedLocks(this);
     private final ReleaseListeners releaseListeners = new ReleaseListeners(this);
 
-    LocalRegistry() {
+    private final HeapLimit limit;
+
+    LocalRegistry(HeapLimit limit) {
         super(new DatabaseCounters());
+        this.limit = limit;
+    }
+
+    HeapLimit limit() {
+        return limit;
     }
 
     /**

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.consort.Outcome;
+import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.spi.model.MemoryBudget;
@@ -34,6 +36,20 @@ class HeapLimitTest {
                 writes.stream()
                         .filter(write -> two.settled(write).isRejected(DatabaseError.QUOTA))
                         .count());
+    }
+
+    @Test
+    void a_database_close_to_its_configured_limit_has_a_condition_until_rows_are_deleted() {
+        Database database = cluster.at(0);
+        cluster.settled(database.create("large"));
+        LongStream.range(0, 14).forEach(i -> cluster.settled(database.put("large", Key.of(i), new byte[MIB * 3 / 4])));
+        assertEquals(Map.of(), node.conditions());
+
+        cluster.settled(database.put("large", Key.of(14), new byte[MIB * 3 / 4]));
+        assertTrue(node.conditions().toString().contains("STORE_NEARLY_FULL"));
+
+        cluster.settled(database.delete("large", Key.of(0)));
+        assertEquals(Map.of(), node.conditions());
     }
 
     @Test

@@ -37,7 +37,7 @@ class RequestCostTest {
         repeat(1000, i -> database.create("a-table-with-a-name-that-is-as-long-as-that-of-a-tenant-" + i));
 
         assertCheap(() -> repeat(
-                200,
+                1000,
                 i -> Outcome.of(database.put("missing-" + "x".repeat(40), key(i), VALUE))
                         .thenAccept(outcome ->
                                 assertEquals(Optional.of(DatabaseError.NO_SUCH_TABLE), outcome.rejection()))));
@@ -58,7 +58,7 @@ class RequestCostTest {
     void dropping_an_empty_table_does_not_read_the_history_or_the_rows_and_locks_of_other_tables() {
         repeat(1000, i -> database.create("empty" + i));
         fillHistory();
-        repeat(5000, i -> database.lock(LockRequest.exclusive("rows", key(i))));
+        repeat(15_000, i -> database.lock(LockRequest.exclusive("rows", key(i))));
 
         assertCheap(() -> repeat(1000, i -> database.drop("empty" + i)));
     }

@@ -86,7 +86,7 @@ class WriteHistoryTest {
         long taken = last.state().store().heapBytes();
         assertEquals(KEY.length + 1 + Limits.ROW_HEAP_BYTES, taken);
         long revision = database.revision();
-        LocalRegistry registry = new LocalRegistry();
+        LocalRegistry registry = new LocalRegistry(new HeapLimit(HeapLimit.FROM_BUDGET));
         registry.serve(last);
         registry.makeRoom(taken, 8 * taken);
         assertTrue(database.get("t", Key.of(KEY)).isPresent());

@@ -180,7 +180,10 @@ final class EquilibriumApi implements Equilibrium {
     public Registration register(String name, MoveFunction function) {
         Registration registration = registry.add(Names.check("name", name), function);
         notifyMachine(machine -> machine.moves(name));
-        return registration;
+        return () -> {
+            registration.close();
+            notifyMachine(machine -> machine.moves(name));
+        };
     }
 
     @Override

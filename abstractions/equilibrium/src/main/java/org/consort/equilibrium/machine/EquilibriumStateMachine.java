@@ -131,10 +131,10 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     }
 
     private AgreementState agreementState(AgreementLog log) {
-        return new AgreementState(log, exchange(log.kind()), host);
+        return new AgreementState(log, exchange(log.name(), log.kind()), host);
     }
 
-    private GossipExchange exchange(AgreementKind<?> kind) {
+    private GossipExchange exchange(String name, AgreementKind<?> kind) {
         if (kind instanceof MaxMap) {
             return new LatticeExchange(self());
         }
@@ -142,6 +142,8 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
                 self(),
                 kind,
                 new MovementRule(
+                        context(),
+                        name,
                         kind,
                         kind instanceof CustomKind own
                                 ? () -> registry.moveFunction(own.function())
@@ -155,6 +157,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         Optional<SettledValue> before = agreement.log().settled();
         state.remove(agreement);
         agreement.drop();
+        context().clear(name);
         if (registry.isVisible(this)) {
             registry.proposals().remove(name);
         }
@@ -291,7 +294,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         return agreement;
     }
 
-    /** A move function was registered: the agreements that use it may move again. Group's thread. */
+    /** A move function was registered or closed: the agreements that use it move differently now. Group's thread. */
     void moves(String moveFunction) {
         for (AgreementState agreement : state.all()) {
             if (agreement.log().kind() instanceof CustomKind own

@@ -7,12 +7,14 @@ import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.consort.Group.Condition;
 import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.Average;
 import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.MoveFunction;
 import org.consort.models.DeclinedException;
+import org.consort.spi.model.StateMachineContext;
 
 /**
  * Decides how a member's number moves, depending on the kind of the agreement. Group's thread, except {@link #check}
@@ -22,10 +24,21 @@ final class MovementRule {
 
     private final AgreementKind<?> kind;
     private final Supplier<Optional<MoveFunction>> moveFunction;
+    private final StateMachineContext context;
+    private final String agreement;
     private volatile String failureReason = "";
 
+    /** The function for which a condition is raised. */
+    private Optional<MoveFunction> failing = Optional.empty();
+
     /** @param moveFunction the function that moves the value; empty while it is not registered at this node */
-    MovementRule(AgreementKind<?> kind, Supplier<Optional<MoveFunction>> moveFunction) {
+    MovementRule(
+            StateMachineContext context,
+            String agreement,
+            AgreementKind<?> kind,
+            Supplier<Optional<MoveFunction>> moveFunction) {
+        this.context = context;
+        this.agreement = agreement;
         this.kind = kind;
         this.moveFunction = moveFunction;
     }
@@ -74,6 +87,9 @@ final class MovementRule {
     /** This member's report after it has heard these values from others. */
     NumberReport approach(NumberReport own, double[] held) {
         Optional<MoveFunction> moves = moveFunction.get();
+        if (!failing.equals(moves)) {
+            clearCondition();
+        }
         if (moves.isEmpty()) {
             failureReason = "move function '" + ((CustomKind) kind).function()
                     + "' is not registered on this node, so the node only follows the others: register it here too";
@@ -100,14 +116,32 @@ final class MovementRule {
             double to = moves.move(from, held.clone());
             if (to >= hull.getMin() && to <= hull.getMax()) {
                 failureReason = "";
+                clearCondition();
                 return to;
             }
             failureReason = "a move function moved from " + from + " to " + to + ", which is not between "
                     + hull.getMin() + " and " + hull.getMax() + ": it must stay between the values of the members";
+            context.raise(agreement, condition());
         } catch (Throwable e) {
             failureReason = "a move function failed: " + e;
+            context.raise(agreement, condition(), e);
         }
+        failing = Optional.of(moves);
         return from;
+    }
+
+    private Condition condition() {
+        return new Condition(
+                Condition.Kind.MODEL_DEGRADED,
+                "agreement '" + agreement + "' may not converge, because " + failureReason
+                        + ". Register a working function");
+    }
+
+    private void clearCondition() {
+        if (failing.isPresent()) {
+            failing = Optional.empty();
+            context.clear(agreement);
+        }
     }
 
     String failureReason() {

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.Group.Condition;
 import org.consort.Outcome;
+import org.consort.Registration;
 import org.consort.equilibrium.Agreement;
 import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementKind;
@@ -21,6 +24,7 @@ import org.consort.equilibrium.Midpoint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FreezeTest {
 
@@ -160,6 +164,37 @@ class FreezeTest {
         assertEquals(
                 Optional.of(AgreementError.NOT_SETTLED), cluster.settled(freeze).rejection());
         assertEquals(3.0, at(0, kind).status().orElseThrow().value());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"works again", "is closed", "loses its agreement"})
+    void a_node_has_a_condition_until_its_failing_move_function(String end) {
+        CustomKind kind = new CustomKind("broken", 0.1);
+        RuntimeException planted = new IllegalStateException("planted");
+        AtomicBoolean fails = new AtomicBoolean(true);
+        var node = cluster.nodes.get(0);
+        Registration registration = node.api().register("broken", (own, others) -> {
+            if (fails.get()) {
+                throw planted;
+            }
+            return others[0];
+        });
+        cluster.nodes.get(1).api().register("broken", (own, others) -> own);
+        open(kind).propose(1.0);
+        at(1, kind).propose(2.0);
+        cluster.pass(10 * Cluster.GAP);
+        assertEquals(Condition.Kind.MODEL_DEGRADED, node.conditions().get("a").kind());
+        assertEquals(Optional.of(planted), node.causeOf("a"));
+        assertEquals(Map.of(), cluster.nodes.get(2).conditions(), "a node without the function only follows");
+
+        switch (end) {
+            case "works again" -> fails.set(false);
+            case "is closed" -> registration.close();
+            default -> cluster.settled(node.api().drop("a"));
+        }
+        cluster.pass(1000 * Cluster.GAP);
+
+        assertEquals(Map.of(), node.conditions());
     }
 
     @Test

@@ -27,6 +27,7 @@ final class FeatureRecovery {
     private Optional<StoredFeatures> stored = Optional.empty();
     private boolean hasRead;
     private boolean isBusy;
+    private boolean hasFailed;
     private int pauseTicks = 1;
     private int ticksLeft;
     private String activity = "reading the features on this node's disk";
@@ -47,6 +48,7 @@ final class FeatureRecovery {
         Optional<StoredFeatures> newer = stored.filter(each -> state.wouldRestore(each.features()));
         Optional<Rollout> rollout = state.rollout();
         if (hasRead && newer.isEmpty()) {
+            hasFailed = false;
             activity = "waiting while another member restores the group's features";
             return rollout.filter(each -> each.action() == Deployment.Action.RESTORE)
                     .isEmpty();
@@ -65,6 +67,7 @@ final class FeatureRecovery {
         await(RuntimeCalls.guarded(() -> runtime.storedAfter(revision)), read -> {
             stored = read;
             hasRead = true;
+            hasFailed = false;
             activity = "restoring the features on this node's disk";
         });
     }
@@ -99,12 +102,18 @@ final class FeatureRecovery {
     }
 
     private void pause(String problem) {
+        hasFailed = true;
         ticksLeft = pauseTicks;
         pauseTicks = Math.min(2 * pauseTicks, MAX_PAUSE_TICKS);
         activity = hasRead
                 ? "this node has newer features on disk than the group, and keeps trying to restore them: " + problem
                         + ". If you install, update or remove a feature now, this node deletes them"
                 : "this node can't read the features on its disk, and keeps trying: " + problem;
+    }
+
+    /** Whether {@link #activity} describes a failure. */
+    boolean hasFailed() {
+        return hasFailed;
     }
 
     boolean needsTicks() {

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
+import org.consort.Group.Condition;
 import org.consort.View;
 import org.consort.feature.FeatureError;
 import org.consort.models.ModelStateMachine;
@@ -27,6 +28,8 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
      * round.
      */
     private static final Duration GRACE = Duration.ofSeconds(10);
+
+    private static final String RUNTIME_KEY = "runtime";
 
     private final LocalRegistry registry;
     private final Submitter submitter;
@@ -120,6 +123,11 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
         submitter.transfer(state);
         driver.drive(state);
         whyNotReady = driver.whyNotReady(state);
+        whyNotReady
+                .filter(why -> driver.hasFailed(state))
+                .ifPresentOrElse(
+                        why -> context().raise(RUNTIME_KEY, new Condition(Condition.Kind.MODEL_FAILED, why)),
+                        () -> context().clear(RUNTIME_KEY));
         if (!ticking && (state.rollout().isPresent() || driver.needsTicks())) {
             ticking = true;
             context().callAfter(TICK.toNanos(), 0);

@@ -182,6 +182,14 @@ final class RuntimeDriver {
                 .map(problem -> "this node can't run the group's features, and keeps trying: " + problem);
     }
 
+    /** Whether this member is not ready because its runtime has failed. A node without a runtime has not failed. */
+    boolean hasFailed(FeatureState state) {
+        return state.status(self)
+                .filter(status -> !isWithdrawing)
+                .map(status -> !status.problem().isEmpty())
+                .orElseGet(() -> recovery.filter(FeatureRecovery::hasFailed).isPresent());
+    }
+
     /** Cancels the current task. */
     void stop() {
         task = Optional.empty();

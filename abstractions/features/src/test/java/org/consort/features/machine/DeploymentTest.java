@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -244,9 +245,12 @@ class DeploymentTest {
         cluster.tick(12);
         assertTrue(joiner.features().whyNotReady().orElseThrow().endsWith("no commit"));
         assertEquals("no commit", cluster.node(0).features().members().get(3).problem());
+        assertTrue(joiner.conditions().toString().matches(".*MODEL_FAILED.*no commit.*"));
+        assertEquals(Map.of(), cluster.node(0).conditions());
 
         joiner.fails = call -> false;
         cluster.tick(5);
+        assertEquals(Map.of(), joiner.conditions());
         assertEquals(Optional.empty(), joiner.features().whyNotReady());
         assertAllRun(RUNS_ONE);
     }
@@ -350,6 +354,7 @@ class DeploymentTest {
         assertEquals(
                 Optional.of("this node can't read the features on its disk, and keeps trying: no read"),
                 cluster.node(0).features().whyNotReady());
+        assertTrue(cluster.node(0).conditions().toString().matches(".*MODEL_FAILED.*no read.*"));
         assertTrue(cluster.submit(install(ONE)).isCompletedExceptionally());
     }
 

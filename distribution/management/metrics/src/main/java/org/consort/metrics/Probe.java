@@ -40,11 +40,11 @@ enum Probe {
                 Group.Status status = group.status();
                 if (status.state() != Group.State.ACTIVE) {
                     faults.add("group '" + group.name() + "' is " + status.state());
+                } else if (!node.featureReaders().isEmpty() && lacksFeatures(group)) {
+                    faults.add("the features of group '" + group.name() + "' are not running");
                 } else if (!status.isReady()) {
                     faults.add("a model of group '" + group.name() + "' "
                             + (status.has(Group.Condition.Kind.MODEL_FAILED) ? "has failed" : "is starting"));
-                } else if (!node.featureReaders().isEmpty() && lacksFeatures(group)) {
-                    faults.add("the features of group '" + group.name() + "' are not running");
                 }
             }
             missing.forEach(name -> faults.add("group '" + name + "' is not open"));

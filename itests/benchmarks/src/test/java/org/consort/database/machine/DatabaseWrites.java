@@ -30,7 +30,8 @@ public class DatabaseWrites {
     private int rows;
 
     private final Member self = new Member(0, new MemberId("m", 1), Map.of(), Map.of());
-    private final DatabaseStateMachine machine = new DatabaseStateMachine(context(), new LocalRegistry());
+    private final DatabaseStateMachine machine =
+            new DatabaseStateMachine(context(), new LocalRegistry(new HeapLimit(HeapLimit.FROM_BUDGET)));
     private final byte[] value = new byte[BYTES];
     private long[] revisions;
     private long index;

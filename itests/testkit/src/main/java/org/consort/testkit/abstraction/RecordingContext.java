@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consort.Delivery;
@@ -36,6 +37,7 @@ public class RecordingContext implements StateMachineContext {
     private final List<Consumer<Outcome<Receipt>>> readers = new ArrayList<>();
     private final Map<String, Group.Condition> conditions = new ConcurrentSkipListMap<>();
     private final Map<String, Throwable> causes = new ConcurrentHashMap<>();
+    private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private boolean over;
     private final List<ByteBuffer> refused = new ArrayList<>();
     private long nanos;
@@ -146,6 +148,16 @@ public class RecordingContext implements StateMachineContext {
     public void clear(String key) {
         conditions.remove(key);
         causes.remove(key);
+    }
+
+    /** The exceptions that the machine has logged with {@link #logFailure}, in order. */
+    public List<Throwable> loggedFailures() {
+        return List.copyOf(failures);
+    }
+
+    @Override
+    public void logFailure(String what, Throwable cause) {
+        failures.add(cause);
     }
 
     @Override

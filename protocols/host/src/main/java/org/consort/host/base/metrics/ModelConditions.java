@@ -21,6 +21,8 @@ public final class ModelConditions {
     private static final Logger LOG = LoggerFactory.getLogger(ModelConditions.class);
     private static final int SHOWN_PER_KIND = 3;
     private static final int SHOWN_CHARACTERS = 2000;
+    private static final int FAILURES_PER_PERIOD = 10;
+    private static final long PERIOD_NANOS = 10_000_000_000L;
 
     private final String group;
     private final String model;
@@ -32,6 +34,9 @@ public final class ModelConditions {
 
     private volatile List<Condition> shown = List.of();
     private boolean isClosed;
+    private long periodStartNanos;
+    private int loggedInPeriod;
+    private long omitted;
 
     /** @param onChange called on the thread that has changed the {@linkplain #shown shown conditions} */
     public ModelConditions(String group, String model, Runnable onChange) {
@@ -86,6 +91,25 @@ public final class ModelConditions {
         }
         LOG.info("group={} model={} key=\"{}\" condition={} cleared", group, model, key, before);
         onChange.run();
+    }
+
+    /** See {@link org.consort.spi.model.StateMachineContext#logFailure}. */
+    public void logFailure(String what, Throwable cause, long nowNanos) {
+        long omittedBefore;
+        synchronized (this) {
+            if (loggedInPeriod == 0 || nowNanos - periodStartNanos >= PERIOD_NANOS) {
+                periodStartNanos = nowNanos;
+                loggedInPeriod = 0;
+            }
+            if (loggedInPeriod == FAILURES_PER_PERIOD) {
+                omitted++;
+                return;
+            }
+            loggedInPeriod++;
+            omittedBefore = omitted;
+            omitted = 0;
+        }
+        LOG.error("CONSORT-H127 group={} model={} omitted={} {}", group, model, omittedBefore, what, cause);
     }
 
     /** The state machine is gone: its conditions end, and it can't raise any more. */

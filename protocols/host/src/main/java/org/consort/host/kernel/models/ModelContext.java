@@ -228,4 +228,9 @@ public final class ModelContext implements StateMachineContext {
             conditions.clear(key);
         }
     }
+
+    @Override
+    public void logFailure(String what, Throwable cause) {
+        conditions.logFailure(what, cause, context.now());
+    }
 }
