@@ -45,6 +45,10 @@ public interface Database {
     /**
      * Creates a table. Returns its revision. Rejected with {@link DatabaseError#TABLE_EXISTS} if the table exists.
      *
+     * <p>Tables whose names begin with {@code map.} belong to the distributed maps, which create them when they write.
+     * If the database has 1,024 tables, it makes room by dropping the oldest such table that is
+     * {@linkplain #dropIfUnused unused}. If there is none, the request is rejected with {@link DatabaseError#LIMIT}.
+     *
      * @param quotaBytes see {@link TableInfo#bytes}
      * @throws IllegalArgumentException if the name is invalid, or the quota is not from 1 to
      *     {@link TableInfo#MAX_QUOTA_BYTES}
@@ -58,6 +62,13 @@ public interface Database {
      * Drops a table with all its rows. The table must not be locked. Its watches get {@link WatchListener#compacted}.
      */
     CompletableFuture<Long> drop(String table);
+
+    /**
+     * Drops a table if it is <em>unused</em>: it has no rows, leases, locks, permits or turns, and has the default
+     * quota. Otherwise the request is rejected with {@link DatabaseError#CONFLICT}. No row changes, so watches are not
+     * notified, and continue if the table is created again.
+     */
+    CompletableFuture<Long> dropIfUnused(String table);
 
     /** The tables at this member, by name. Empty before the node has joined. */
     Map<String, TableInfo> tables();

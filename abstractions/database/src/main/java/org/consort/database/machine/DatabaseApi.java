@@ -73,6 +73,11 @@ final class DatabaseApi implements Database {
     }
 
     @Override
+    public CompletableFuture<Long> dropIfUnused(String table) {
+        return ValueFuture.of(write(RequestCodec.dropIfUnused(Names.check("table name", table))));
+    }
+
+    @Override
     public Map<String, TableInfo> tables() {
         Map<String, TableInfo> tables = new TreeMap<>();
         store().directory().tables().forEach(table -> tables.put(table.name, table.info()));

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -139,6 +140,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             case RequestCodec.CREATE -> create(entry, in);
             case RequestCodec.QUOTA -> quota(in);
             case RequestCodec.DROP -> drop(entry, in);
+            case RequestCodec.DROP_IF_UNUSED -> dropIfUnused(entry, in);
             case RequestCodec.LOCK -> lock(entry, in);
             case RequestCodec.UNLOCK -> unlock(entry, in);
             case RequestCodec.RENEW -> renew(entry, in);
@@ -250,8 +252,12 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
                         .filter(table -> table.isReserved == isReserved)
                         .count()
                 >= limit) {
-            throw new DeclinedException(
-                    DatabaseError.LIMIT, "the limit of " + limit + " tables is reached: drop one first");
+            Table unused = directory.tables().stream()
+                    .filter(table -> !isReserved && Limits.isMap(table.name) && table.isUnused())
+                    .min(Comparator.comparingLong(table -> table.created))
+                    .orElseThrow(() -> new DeclinedException(
+                            DatabaseError.LIMIT, "the limit of " + limit + " tables is reached: drop one first"));
+            dropUnused(entry, unused);
         }
         state.store().create(new Table(text, revision(entry), quota));
         return NOTHING;
@@ -277,9 +283,26 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         turns.forEach(turn -> replyTo(
                 turn, new Outcome.Rejected<>(DatabaseError.NO_SUCH_TABLE, "table '" + table.name + "' was dropped")));
         release(turns, receipt(entry));
-        state.store().drop(table, revision(entry));
+        state.store().drop(table, RowVersion.DROPPED, revision(entry));
         registry.watchers().wake(this);
         return NOTHING;
+    }
+
+    private ByteBuffer dropIfUnused(Entry entry, ByteReader in) {
+        Table table = state.store().directory().find(Names.readBytes(in));
+        in.atEnd();
+        if (!table.isUnused()) {
+            throw new DeclinedException(
+                    DatabaseError.CONFLICT,
+                    "table '" + table.name + "' has rows, leases, locks or a quota of its own, so it stays");
+        }
+        dropUnused(entry, table);
+        return NOTHING;
+    }
+
+    private void dropUnused(Entry entry, Table table) {
+        state.store().drop(table, RowVersion.DROPPED_UNUSED, revision(entry));
+        registry.watchers().wake(this);
     }
 
     private ByteBuffer grantLease(Entry entry, ByteReader in) {

@@ -122,6 +122,10 @@ final class HistoryReader {
     /** Passes a write on. Returns false if it touches no watch. */
     private boolean report(RowVersion commit, WriteHistory history) {
         resetForeign(history, commit.revision);
+        if (commit.kind == RowVersion.DROPPED_UNUSED) {
+            position.set(commit.revision);
+            return false;
+        }
         if (commit.kind == RowVersion.DROPPED) {
             String table = commit.versions.table.name;
             watchers.find(new Place(table, new byte[0]), Place.after(table))

@@ -72,4 +72,12 @@ final class Limits {
     static boolean isReserved(String table) {
         return table.startsWith("objects.");
     }
+
+    /**
+     * Whether a table belongs to a distributed map. A map creates its table when it writes, so an unused table may give
+     * up its place to another table.
+     */
+    static boolean isMap(String table) {
+        return table.startsWith("map.");
+    }
 }

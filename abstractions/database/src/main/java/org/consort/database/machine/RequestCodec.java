@@ -46,6 +46,8 @@ final class RequestCodec {
     /** The same with the limits of an ordinary transaction. */
     static final int SHARED_TRANSACTION = 21;
 
+    static final int DROP_IF_UNUSED = 22;
+
     /** Kinds of steps. */
     static final int IF_REVISION = 1;
 
@@ -104,6 +106,10 @@ final class RequestCodec {
 
     static ByteBuffer drop(String table) {
         return table(new ByteWriter(80), DROP, table).buffer();
+    }
+
+    static ByteBuffer dropIfUnused(String table) {
+        return table(new ByteWriter(80), DROP_IF_UNUSED, table).buffer();
     }
 
     static ByteBuffer withLimits(long rowBytes, long historyBytes, ByteBuffer request) {

@@ -231,12 +231,16 @@ final class RowStore {
         return !abandoned.isEmpty();
     }
 
-    /** Drops a table. Its last writes stay in the history, like those of deleted rows. */
-    void drop(Table table, long at) {
+    /**
+     * Drops a table. Its last writes stay in the history, like those of deleted rows.
+     *
+     * @param kind of the version that marks the drop in the history
+     */
+    void drop(Table table, byte kind, long at) {
         directory.remove(table);
         byte[] anyKey = {0};
         RowVersions marker = table.versions(anyKey);
-        append(RowVersion.tombstone(marker == null ? table.make(anyKey) : marker, RowVersion.DROPPED, at));
+        append(RowVersion.tombstone(marker == null ? table.make(anyKey) : marker, kind, at));
         publish(at);
         history.dropping(table);
         heapBytes -= table.heapBytes();

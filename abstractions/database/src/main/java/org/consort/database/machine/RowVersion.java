@@ -22,6 +22,8 @@ final class RowVersion {
     static final byte QUEUED = 4;
     /** A row of a queue that its writer has claimed. */
     static final byte CLAIMED = 5;
+    /** Like {@link #DROPPED}, but the table had no rows, so watches have missed nothing. */
+    static final byte DROPPED_UNUSED = 6;
 
     static final byte[] NO_VALUE = {};
 
@@ -85,7 +87,11 @@ final class RowVersion {
     }
 
     static boolean isRow(byte kind) {
-        return kind == PUT || kind >= QUEUED;
+        return kind == PUT || isInQueue(kind);
+    }
+
+    static boolean isInQueue(byte kind) {
+        return kind == QUEUED || kind == CLAIMED;
     }
 
     /**

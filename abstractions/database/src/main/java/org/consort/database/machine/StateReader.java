@@ -197,12 +197,12 @@ final class StateReader {
         long lease = fields.getLong();
         int length = fields.getInt();
         in.check(at >= 0 && at <= bound, "versions out of order");
-        in.check(kind >= RowVersion.PUT && kind <= RowVersion.CLAIMED, "a version of unknown kind");
+        in.check(kind >= RowVersion.PUT && kind <= RowVersion.DROPPED_UNUSED, "a version of unknown kind");
         in.check(length >= 0 && length <= (RowVersion.isRow(kind) ? Limits.VALUE_BYTES : 0), "a value is too large");
         in.check(kind == RowVersion.PUT || expires == 0 && lease == Lease.NONE, "a deleted row that expires");
         in.check(expires == 0 || lease == Lease.NONE, "a row with a time to live and a lease");
         in.check(
-                kind < RowVersion.QUEUED || versions.key.length > Transaction.SEQUENCE_BYTES,
+                !RowVersion.isInQueue(kind) || versions.key.length > Transaction.SEQUENCE_BYTES,
                 "a queued row without a number");
         in.check(created <= at, "a row that was written before it was created");
         byte[] value = in.getRaw(length);

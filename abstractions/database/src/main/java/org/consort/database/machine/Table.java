@@ -167,6 +167,11 @@ final class Table {
         return isReserved && heapBytes + growthBytes <= Limits.RESERVED_BYTES;
     }
 
+    /** Whether creating it again would restore everything that it has. */
+    boolean isUnused() {
+        return rows == 0 && leases.isEmpty() && scopeCount == 0 && quota == TableInfo.DEFAULT_QUOTA_BYTES;
+    }
+
     TableInfo info() {
         return new TableInfo(name, created, rows, bytes, quota);
     }

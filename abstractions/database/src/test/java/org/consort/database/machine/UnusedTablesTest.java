@@ -1,0 +1,104 @@
+package org.consort.database.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Outcome;
+import org.consort.database.Database;
+import org.consort.database.DatabaseError;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
+import org.consort.database.LockRequest;
+import org.consort.database.RowEvent;
+import org.consort.database.Watch;
+import org.consort.database.WatchListener;
+import org.junit.jupiter.api.Test;
+
+class UnusedTablesTest {
+
+    private static final Key KEY = Key.of("k");
+
+    private final Cluster cluster = new Cluster(1);
+    private final Database database = cluster.at(0);
+
+    private void assertRejected(DatabaseError error, CompletableFuture<Long> request) {
+        assertEquals(Optional.of(error), cluster.settled(Outcome.of(request)).rejection());
+    }
+
+    @Test
+    void at_the_limit_the_oldest_unused_table_of_a_map_makes_room() {
+        for (String table : List.of("empty", "map.full", "map.old", "map.new")) {
+            cluster.settled(database.create(table));
+        }
+        cluster.settled(database.put("map.full", KEY, new byte[1]));
+        for (int i = 4; i < Limits.TABLES; i++) {
+            cluster.nodes.get(0).entry(RequestCodec.create("t" + i, 1));
+        }
+
+        cluster.settled(database.create("first"));
+        assertFalse(database.tables().containsKey("map.old"));
+        assertTrue(database.tables().containsKey("map.new"));
+
+        cluster.settled(database.create("second"));
+        assertRejected(DatabaseError.LIMIT, database.create("third"));
+        assertEquals(Limits.TABLES, database.tables().size());
+    }
+
+    @Test
+    void a_table_with_a_row_a_lease_a_lock_a_turn_a_permit_or_a_quota_is_in_use() {
+        List<String> tables = List.of("row", "lease", "lock", "turn", "permit", "quota");
+        tables.forEach(table -> cluster.settled(database.create(table)));
+        cluster.settled(database.put("row", KEY, new byte[1]));
+        cluster.settled(database.grantLease("lease", Duration.ofDays(1)));
+        LockHandle lock = cluster.settled(database.lock(LockRequest.shared("lock", KEY)));
+        cluster.settled(database.acquireTurn(LockRequest.exclusive("turn", KEY)));
+        cluster.settled(database.acquirePermit("permit", KEY, 1, Optional.empty()));
+        cluster.settled(database.setQuota("quota", 1_000));
+
+        tables.forEach(table -> assertRejected(DatabaseError.CONFLICT, database.dropIfUnused(table)));
+
+        cluster.settled(database.unlock(lock));
+        cluster.settled(database.dropIfUnused("lock"));
+        assertFalse(database.tables().containsKey("lock"));
+    }
+
+    @Test
+    void watches_continue_without_a_gap_even_at_a_member_that_joins_later() {
+        long first = cluster.settled(database.create("t"));
+        List<String> live = watch(database, first);
+        cluster.settled(database.put("t", KEY, new byte[1]));
+        cluster.settled(database.delete("t", KEY));
+        cluster.settled(database.dropIfUnused("t"));
+        cluster.settled(database.create("t"));
+        cluster.settled(database.put("t", KEY, new byte[1]));
+        cluster.join();
+        List<String> late = watch(cluster.at(1), first);
+        cluster.settle();
+
+        assertEquals(List.of("PUT", "DELETED", "PUT"), live);
+        assertEquals(live, late);
+    }
+
+    private static List<String> watch(Database at, long from) {
+        List<String> seen = new ArrayList<>();
+        at.watch(Watch.from(from, "t", KeyRange.all()), new WatchListener() {
+            @Override
+            public void changed(long revision, List<RowEvent> events) {
+                events.forEach(event -> seen.add(event.kind().name()));
+            }
+
+            @Override
+            public void compacted(long after, long to) {
+                seen.add("compacted");
+            }
+        });
+        return seen;
+    }
+}
