@@ -208,6 +208,19 @@ class FullLinkTest {
         assertEquals(sent, received);
     }
 
+    @ParameterizedTest
+    @CsvSource({"ring", "quorum"})
+    void the_only_member_of_a_group_does_not_wait_for_ticks_to_send_a_large_entry(String protocol) {
+        start(protocol, 1);
+        User user = users.get(0);
+        Database database = user.group.get(Database.class);
+
+        user.machine.execute(() -> database.put("small", Key.of("large"), new byte[1 << 20]));
+        pass(40);
+
+        assertTrue(database.get("small", Key.of("large")).isPresent());
+    }
+
     /** In a ring, a block crosses all links but one. A leader sends it to all members but its origin. */
     private double limit(String protocol, List<User> sending, double link) {
         int members = users.size();

@@ -8,6 +8,7 @@ import org.consort.host.base.wire.LogAnnouncement;
 import org.consort.host.base.wire.MemberReport;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.Phase;
+import org.consort.spi.protocol.Protocol;
 
 /**
  * What a member does in all its {@linkplain Role roles}: the order in which the parts work, and the frames that are
@@ -57,6 +58,7 @@ final class CommonWork implements DutyCycle.Work {
 
     @Override
     public void endBurst(long now) {
+        boolean wasWindowFull = false;
         do {
             if (parts.recovery.hasLog()) {
                 parts.recovery.advance();
@@ -71,17 +73,36 @@ final class CommonWork implements DutyCycle.Work {
                     && !parts.state.isFenced(now)
                     && parts.state.excluded().isEmpty()) {
                 parts.driver.submitWaiting(parts.state.ordinal(), now);
+                wasWindowFull = parts.submissions.hasWaiting() && !protocolAccepts();
             }
             parts.reads.ask(now);
             parts.epochs.burstEnd(now);
         } while (parts.epochs.isEnding());
         parts.storage.burstEnd(parts.state, now);
+        if (wasWindowFull) {
+            continueIfAlone();
+        }
         parts.reads.completeReady();
         parts.sponsor.burstEnd();
         parts.direct.burstEnd(now);
         if (context.isServing()) {
             parts.backpressure.check(now);
         }
+    }
+
+    /**
+     * Starts another burst if the only member of a group has made room in its window. Such a member delivers its own
+     * blocks at the end of a burst, and gets no frames, so its remaining submissions would wait for the next tick.
+     */
+    private void continueIfAlone() {
+        if (protocolAccepts() && parts.peers.members().isEmpty()) {
+            context.executor().wake();
+        }
+    }
+
+    private boolean protocolAccepts() {
+        Protocol protocol = parts.epochs.protocolOrNull();
+        return protocol != null && protocol.accepts();
     }
 
     @Override
