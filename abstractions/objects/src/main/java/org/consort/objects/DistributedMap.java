@@ -10,12 +10,15 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -24,6 +27,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.consort.Group;
+import org.consort.Outcome;
+import org.consort.OutcomeUnknownException;
 import org.consort.Registration;
 import org.consort.RejectedException;
 import org.consort.database.Comparison;
@@ -58,8 +63,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys are compared by their encoded bytes. Values are decoded, and match if they are equal or encode alike, so a
  * class needs no {@code equals}. Neither may be null. A key has at most 8,191 bytes, and a value 1.5 MiB. The map is
- * the table {@code map.NAME} of the {@link Database}, whose limits apply: by default 1 GiB per map, and 1,024 tables
- * ({@link Database#drop} frees one). The {@linkplain org.consort.objects package} describes threads and errors.
+ * the table {@code map.NAME} of the {@link Database}, whose limits apply: by default 1 GiB per map, and 1,024 tables.
+ * An empty map gives up its table when another table needs the place. The {@linkplain org.consort.objects package}
+ * describes threads and errors.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -67,7 +73,6 @@ import org.jspecify.annotations.Nullable;
 public final class DistributedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,60}");
-    private static final int CLEAR_ROWS = 1024;
 
     private final Table table;
     private final Codec<K> keys;
@@ -134,8 +139,11 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     /**
      * Returns a view of this map whose writes expire. An entry is never removed early. It is removed 100 to 400 ms
-     * late, plus about 1 %. An outage counts: entries that expire during one are removed right after it. A later write
-     * replaces the time to live.
+     * late, plus about 1 %. An outage counts: entries that expire during one are removed right after it.
+     *
+     * <p>Every write through this view starts the time again. Through a map without a time to live, {@code compute},
+     * {@code computeIfPresent}, {@code merge} and {@code replaceAll} keep the time that an entry has left, while
+     * {@code put}, {@code putAll} and {@code replace} make the entry permanent.
      *
      * @param time from 1 ms to ten years; a write with another time throws {@link IllegalArgumentException}
      */
@@ -236,6 +244,24 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         return withTimeToLive(time).put(key, value);
     }
 
+    /**
+     * Writes entries in batches of up to about 2,000 entries or 1 MiB, each of which is one entry of the log. Readers
+     * may see some batches before the others. If this method throws, the entries up to the one that failed may have
+     * been written. {@link org.consort.NotExecutedException} means that none was.
+     */
+    @Override
+    public void putAll(Map<? extends K, ? extends V> entries) {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        WriteBatch.sendAll(table, entries.entrySet().iterator(), entry -> {
+            Key row = encode(entry.getKey());
+            if (isFirst.getAndSet(false)) {
+                checkKeyType(row);
+            }
+            byte[] value = encodeValue(entry.getValue());
+            return new WriteBatch.Write(row, put(transaction(), row, value), value.length);
+        });
+    }
+
     @Override
     public @Nullable V remove(Object key) {
         Key row = encode(key);
@@ -322,7 +348,13 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
             result.set(value);
             Transaction.Builder unchanged = transaction()
                     .ifRevision(table.name(), row, old.map(Row::revision).orElse(0L));
-            return value == null ? unchanged.delete(table.name(), row) : put(unchanged, row, encodeValue(value));
+            if (value == null) {
+                return unchanged.delete(table.name(), row);
+            }
+            // Unlike a put, an update keeps the row's time to live.
+            return old.isPresent() && timeToLive.isEmpty()
+                    ? unchanged.update(table.name(), row, Optional.of(encodeValue(value)), OptionalLong.empty())
+                    : put(unchanged, row, encodeValue(value));
         });
         return result.get();
     }
@@ -362,17 +394,28 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         return removed > 0;
     }
 
-    /** Removes the entries that were written before this call, on any member. */
+    /**
+     * Removes the entries that were written before this call, on any member. It works in batches, as {@link #putAll}
+     * does.
+     */
     @Override
     public void clear() {
-        table.read(Key.of(0));
-        Iterator<Row> rows = table.rows(KeyRange.all(), Deadline::forRequest);
-        while (rows.hasNext()) {
-            Transaction.Builder batch = transaction();
-            for (int i = 0; i < CLEAR_ROWS && rows.hasNext(); i++) {
-                batch.delete(table.name(), rows.next().key());
-            }
-            table.commit(batch);
+        table.deleteAll(KeyRange.all(), this::transaction);
+    }
+
+    /**
+     * Removes the entries as {@link #clear} does, and then drops the map's table. The table stays if it is still in
+     * use: another caller has written meanwhile, or an operator has given it a quota. The map can be used again
+     * afterwards, and its listeners stay registered.
+     */
+    public void delete() {
+        clear();
+        Outcome<Long> dropped =
+                table.session().send(() -> table.database().dropIfUnused(table.name()), Deadline.forRequest());
+        if (dropped instanceof Outcome.Failure<?> failure && !(dropped instanceof Outcome.Rejected)) {
+            throw new OutcomeUnknownException(
+                    "the entries are removed, but table '" + table.name() + "' may still exist: " + failure.detail(),
+                    failure.exception());
         }
     }
 
@@ -389,12 +432,13 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     }
 
     private @Nullable V previous(Key row, Transaction.Builder getThenWrite) {
-        return valueOrNull(turns(row).write(getThenWrite).orThrow().rows().get(0));
+        return valueOrNull(
+                turns(row).write(getThenWrite.build().steps()).orThrow().rows().get(0));
     }
 
     /** Returns false if a condition does not hold. */
     private boolean tryWrite(Key row, Transaction.Builder steps) {
-        return Table.isCommitted(turns(row).write(steps));
+        return Table.isCommitted(turns(row).write(steps.build().steps()));
     }
 
     private Turns turns(Key row) {

@@ -39,7 +39,8 @@ import org.consort.database.WatchListener;
 import org.consort.spi.Utf8;
 
 /**
- * A table of the database with blocking methods. It is created by the first write, and reads as empty until then.
+ * A table of the database with blocking methods. A write creates it if it does not exist, and a missing table reads as
+ * empty.
  *
  * @param beforeSubmit runs each time before a transaction is sent, and may throw
  */
@@ -118,6 +119,20 @@ record Table(Session session, String name, Runnable beforeSubmit) {
     /** Returns false if a condition does not hold. This node's replica then contains the write that broke it. */
     boolean tryCommit(Transaction.Builder steps, Deadline deadline) {
         return isCommitted(submit(steps, deadline));
+    }
+
+    /**
+     * Deletes the rows of a range that were written before this call, on any member.
+     *
+     * @param conditions returns the steps that precede each deletion
+     */
+    void deleteAll(KeyRange range, Supplier<Transaction.Builder> conditions) {
+        read(Key.of(0));
+        Iterator<Row> rows = rows(range, Deadline::forRequest);
+        WriteBatch.sendAll(
+                this,
+                rows,
+                row -> new WriteBatch.Write(row.key(), conditions.get().delete(name, row.key()), 0));
     }
 
     /** Returns false after a conflict, and throws other failures. */

@@ -78,4 +78,12 @@ public final class Topic<T> {
                 event -> event.row().ifPresent(row -> subscriber.onMessage(codec.decode(Table.bytes(row)))),
                 subscriber::missed);
     }
+
+    /**
+     * Frees the topic's row at once. The row also expires by itself shortly after the last message, so an idle topic
+     * costs nothing. Subscribers still get the messages that were published before, and stay subscribed.
+     */
+    public void delete() {
+        table.deleteAll(KeyRange.only(key), Transaction::builder);
+    }
 }

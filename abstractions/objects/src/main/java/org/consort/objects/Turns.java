@@ -1,6 +1,7 @@
 package org.consort.objects;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -41,13 +42,12 @@ record Turns(Table table, Key key) {
     private static final ThreadLocal<Boolean> HAS_TURN = ThreadLocal.withInitial(() -> false);
 
     /** Submits steps that need no earlier read. Such writes don't disturb each other, so they share a turn. */
-    Outcome<CommitResult> write(Transaction.Builder steps) {
-        Transaction yielding = steps.ifNoTurn(table.name(), key).build();
-        Outcome<CommitResult> outcome = table.submit(yielding, Deadline.forRequest());
+    Outcome<CommitResult> write(List<TransactionStep> steps) {
+        List<TransactionStep> yielding = new ArrayList<>(steps);
+        yielding.add(new TransactionStep.IfNoTurn(table.name(), key));
+        Outcome<CommitResult> outcome = submitWithoutTurn(yielding);
         return outcome.isRejected(DatabaseError.LOCKED)
-                ? inTurn(
-                        LockRequest.shared(table.name(), key).lease(MIN_TURN),
-                        () -> yielding.steps().subList(0, yielding.steps().size() - 1))
+                ? inTurn(LockRequest.shared(table.name(), key).lease(MIN_TURN), () -> steps)
                 : outcome;
     }
 

@@ -100,6 +100,14 @@ public final class WorkQueue<T> {
         return table.scan(KeyRange.prefix(prefix), Deadline.forRequest()).count();
     }
 
+    /**
+     * Removes the items that were added before this call, on any member, including those that workers have. A long
+     * queue is removed in several batches. The queue can be used again afterwards, and waiting workers keep waiting.
+     */
+    public void delete() {
+        table.deleteAll(KeyRange.prefix(prefix), Transaction::builder);
+    }
+
     private Optional<Item> poll(Deadline deadline) throws InterruptedException {
         Deadline answers = deadline.withGrace();
         Optional<Item> item = claim(answers);
@@ -176,7 +184,7 @@ public final class WorkQueue<T> {
 
         /**
          * Removes the item from the queue. Returns false if it was closed or its member was excluded since, so that it
-         * may be processed twice. Repeating a successful call returns true. After an
+         * may be processed twice, or if the queue was deleted. Repeating a successful call returns true. After an
          * {@link org.consort.OutcomeUnknownException}, false may also mean that the first call has removed it.
          */
         public boolean ack() {

@@ -17,13 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.consort.Group;
 import org.consort.database.Database;
-import org.consort.database.Key;
 import org.consort.junit.ConsortExtension;
 import org.consort.spi.Utf8;
 import org.junit.jupiter.api.Test;
@@ -107,6 +105,20 @@ class DistributedMapTest {
     }
 
     @Test
+    void compute_and_merge_keep_a_time_to_live_and_put_removes_it() {
+        DistributedMap<String, Long> map = map("a");
+        DistributedMap<String, Long> expiring = map.withTimeToLive(Duration.ofMillis(100));
+        expiring.putAll(Map.of("put", 1L, "merged", 1L, "renewed", 1L));
+        map.put("put", 2L);
+        map.withTimeToLive(Duration.ofDays(1)).merge("renewed", 1L, Long::sum);
+
+        // A merge returns 1 only if the entry has expired.
+        Caller.awaitAt(consort.group("a"), () -> Long.valueOf(1).equals(map.merge("merged", 1L, Long::sum)));
+
+        assertEquals(Set.of("put", "merged", "renewed"), map.keySet());
+    }
+
+    @Test
     void empty_keys_records_and_custom_codecs_work() {
         Codec<Instant> seconds = Codec.of(
                 time -> Utf8.encode(String.valueOf(time.getEpochSecond())),
@@ -130,23 +142,6 @@ class DistributedMapTest {
                 .getMessage();
         assertTrue(message.matches(".*key k in table 'map.m'.*has taken effect.*Point.*"), message);
         assertEquals(point, points.get("k"));
-    }
-
-    @Test
-    void iterators_and_clear_handle_more_rows_than_a_page_or_a_transaction() {
-        DistributedMap<String, Long> map = map("a");
-        map.put("0", 0L);
-        Database database = consort.group("a").get(Database.class);
-        IntStream.range(1, 5_000)
-                .mapToObj(i -> database.put(
-                        "map.m", Key.of("" + i), Codec.of(Long.class).encode((long) i)))
-                .toList()
-                .forEach(CompletableFuture::join);
-        assertEquals(5_000, map.values().stream().distinct().count());
-
-        map("b").clear();
-
-        assertEquals(0, map("b").size());
     }
 
     @Test

@@ -1,0 +1,162 @@
+package org.consort.objects;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.consort.ConsortException;
+import org.consort.Outcome;
+import org.consort.database.CommitResult;
+import org.consort.database.Key;
+import org.consort.database.Row;
+import org.consort.database.Transaction;
+import org.consort.database.TransactionStep;
+
+/**
+ * Sends several writes to one table as one transaction. Each write has the outcome that it would have had alone: a
+ * rejected transaction has had no effect, so its two halves are sent again, one after the other. Not thread-safe.
+ */
+final class WriteBatch {
+
+    /** A larger entry would delay the entries of other callers. A single write may exceed this limit. */
+    private static final int LIMIT_BYTES = 1 << 20;
+
+    /** What a step takes in an entry besides its key and its value, at most. */
+    private static final int STEP_BYTES = 96;
+
+    private final Table table;
+    private final List<Write> writes = new ArrayList<>();
+    private final Set<Key> keys = new HashSet<>();
+    private int steps;
+    private int bytes;
+
+    /**
+     * The steps that write one row without an earlier read. Either each write of a batch returns one row, or none does.
+     */
+    record Write(Key key, List<TransactionStep> steps, int valueBytes) {
+
+        Write(Key key, Transaction.Builder steps, int valueBytes) {
+            this(key, steps.build().steps(), valueBytes);
+        }
+
+        /** Includes the step that checks the row's turn. */
+        int stepCount() {
+            return steps.size() + 1;
+        }
+
+        int bytes() {
+            return valueBytes + stepCount() * (STEP_BYTES + key.length());
+        }
+    }
+
+    WriteBatch(Table table) {
+        this.table = table;
+    }
+
+    /** Sends a write for each source, in order and in as few batches as possible. Throws at the first failure. */
+    static <T> void sendAll(Table table, Iterator<T> sources, Function<T, Write> toWrite) {
+        Threads.checkMayWait();
+        Progress progress = new Progress();
+        WriteBatch batch = new WriteBatch(table);
+        while (sources.hasNext()) {
+            Write write = toWrite.apply(sources.next());
+            while (!batch.tryAdd(write)) {
+                batch.send(progress);
+                batch = new WriteBatch(table);
+            }
+        }
+        batch.send(progress);
+    }
+
+    /** Counts the writes that have succeeded, and throws a failure. */
+    private static final class Progress implements Consumer<List<Outcome<Optional<Row>>>> {
+
+        private long written;
+
+        @Override
+        public void accept(List<Outcome<Optional<Row>>> outcomes) {
+            if (outcomes.get(0) instanceof Outcome.Failure<?> failure) {
+                throw (written == 0 ? failure : partial(failure)).exception();
+            }
+            written += outcomes.size();
+        }
+
+        /** A call that has had an effect must not be reported as not executed. */
+        private Outcome.Failure<?> partial(Outcome.Failure<?> failure) {
+            String detail = failure.detail() + ". The first " + written + " writes of this call have taken effect";
+            return failure instanceof Outcome.Rejected<?> rejected
+                    ? new Outcome.Rejected<>(rejected.errorCode(), detail, failure.cause())
+                    : new Outcome.Unknown<>(detail, failure.cause());
+        }
+    }
+
+    /**
+     * Returns false if the write needs another batch; an empty batch takes any write. A batch writes each row only
+     * once, because listeners would see only the last value.
+     */
+    boolean tryAdd(Write write) {
+        boolean fits = steps + write.stepCount() <= Transaction.MAX_STEPS && bytes + write.bytes() <= LIMIT_BYTES;
+        if (!(fits || writes.isEmpty()) || !keys.add(write.key())) {
+            return false;
+        }
+        writes.add(write);
+        steps += write.stepCount();
+        bytes += write.bytes();
+        return true;
+    }
+
+    /**
+     * Sends the writes, and waits for their outcomes.
+     *
+     * @param receiver gets the outcomes in the order of the writes, in one call for each transaction. If it throws, the
+     *     remaining writes are not sent
+     */
+    void send(Consumer<List<Outcome<Optional<Row>>>> receiver) {
+        if (!writes.isEmpty()) {
+            send(writes, receiver);
+        }
+    }
+
+    private void send(List<Write> part, Consumer<List<Outcome<Optional<Row>>>> receiver) {
+        Outcome<CommitResult> outcome = submit(part);
+        if (part.size() > 1 && mayFailInPart(outcome)) {
+            send(part.subList(0, part.size() / 2), receiver);
+            send(part.subList(part.size() / 2, part.size()), receiver);
+        } else if (outcome.isDone() && !outcome.orThrow().rows().isEmpty()) {
+            receiver.accept(IntStream.range(0, part.size())
+                    .mapToObj(i -> outcome.map(result -> result.rows().get(i)))
+                    .toList());
+        } else {
+            receiver.accept(Collections.nCopies(part.size(), outcome.map(result -> Optional.empty())));
+        }
+    }
+
+    /** Whether a transaction had no effect, for a reason that may not apply to all of its writes. */
+    private static boolean mayFailInPart(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Rejected
+                || outcome instanceof Outcome.NotExecuted<?> refused && refused.reason() == Outcome.Reason.TOO_LARGE;
+    }
+
+    /** A batch yields to the turns of its rows. Only a single write waits for its turn. */
+    private Outcome<CommitResult> submit(List<Write> part) {
+        try {
+            if (part.size() == 1) {
+                return new Turns(table, part.get(0).key()).write(part.get(0).steps());
+            }
+            List<TransactionStep> all = new ArrayList<>();
+            for (Write write : part) {
+                all.add(new TransactionStep.IfNoTurn(table.name(), write.key()));
+                all.addAll(write.steps());
+            }
+            return table.submit(new Transaction(all, Optional.empty(), false), Deadline.forRequest());
+        } catch (ConsortException e) {
+            return e.outcome();
+        }
+    }
+}

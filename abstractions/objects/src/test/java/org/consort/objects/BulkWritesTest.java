@@ -1,0 +1,256 @@
+package org.consort.objects;
+
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+import org.consort.Group;
+import org.consort.OutcomeUnknownException;
+import org.consort.RejectedException;
+import org.consort.database.Database;
+import org.consort.database.DatabaseError;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
+import org.consort.database.LockRequest;
+import org.consort.database.RowEvent;
+import org.consort.database.Transaction;
+import org.consort.database.Watch;
+import org.consort.database.WatchListener;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** {@code putAll}, {@code clear}, and the deletion of objects. */
+class BulkWritesTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(1);
+
+    private Group group;
+    private Database database;
+    private DistributedMap<String, Integer> map;
+
+    @BeforeEach
+    void use_the_member() {
+        group = consort.group("a");
+        database = group.get(Database.class);
+        map = DistributedMap.of(group, "m", String.class, Integer.class);
+    }
+
+    private static Map<String, Integer> entries(int count) {
+        Map<String, Integer> entries = new TreeMap<>();
+        IntStream.range(0, count).forEach(i -> entries.put(String.valueOf(10_000 + i), i));
+        return entries;
+    }
+
+    private long logIndex() {
+        return group.readPoint().join().index();
+    }
+
+    @Test
+    void put_all_and_clear_write_thousands_of_entries_in_a_few_batches() {
+        map.put("10000", -1);
+        Set<Long> revisions = ConcurrentHashMap.newKeySet();
+        database.watch(Watch.of("map.m", KeyRange.all()), new WatchListener() {
+            @Override
+            public void changed(long revision, List<RowEvent> events) {
+                revisions.add(revision);
+            }
+
+            @Override
+            public void compacted(long after, long to) {}
+        });
+
+        map.putAll(entries(5_000));
+        assertEquals(entries(5_000), new HashMap<>(map));
+        map.clear();
+
+        assertEquals(0, map.size());
+        database.watchProgress().join();
+        assertEquals(6, revisions.size());
+    }
+
+    @Test
+    void large_values_and_long_keys_are_split_into_batches_that_fit() {
+        var large = DistributedMap.of(group, "large", String.class, byte[].class);
+        Map<String, byte[]> entries = new HashMap<>();
+        IntStream.range(0, 3).forEach(i -> entries.put("large" + i, new byte[Transaction.MAX_VALUE_BYTES]));
+        IntStream.range(0, 1_000).forEach(i -> entries.put("k".repeat(8_000) + i, new byte[0]));
+
+        large.putAll(entries);
+        assertEquals(entries.size(), large.size());
+        large.clear();
+        assertEquals(0, large.size());
+    }
+
+    @Nested
+    class WithSmallMessages {
+
+        @RegisterExtension
+        final ConsortExtension limited =
+                ConsortExtension.withMembers(1).settings(settings -> settings.with("message.limit.bytes", "4096"));
+
+        @Test
+        void a_batch_that_exceeds_the_limit_for_messages_is_split() {
+            var small = DistributedMap.of(limited.group("a"), "m", String.class, Integer.class);
+            small.putAll(entries(500));
+            assertEquals(500, small.size());
+        }
+    }
+
+    @Test
+    void put_all_and_delete_respect_the_time_to_live_and_the_fence_of_a_view() {
+        DistributedLock lock = DistributedLock.of(group, "x");
+        lock.lock();
+        DistributedMap<String, Integer> fenced = map.fencedBy(lock.lease());
+        fenced.withTimeToLive(Duration.ofMillis(1)).putAll(entries(3_000));
+        Caller.awaitRows(group, "map.m", 0);
+        fenced.putAll(entries(2));
+        lock.unlock();
+
+        for (Runnable late : List.<Runnable>of(() -> fenced.putAll(entries(5)), fenced::delete)) {
+            assertEquals(
+                    DatabaseError.STALE_TOKEN,
+                    assertThrows(RejectedException.class, late::run).errorCode());
+        }
+        assertEquals(entries(2), new HashMap<>(map));
+    }
+
+    @Test
+    void a_rejected_put_all_says_how_many_entries_it_has_written() {
+        database.create("map.m", 1_000).join();
+
+        RejectedException full = assertThrows(RejectedException.class, () -> map.putAll(entries(100)));
+
+        assertEquals(DatabaseError.QUOTA, full.errorCode());
+        assertTrue(full.detail().contains("The first " + map.size() + " writes"), full.detail());
+        assertEquals(entries(map.size()), new HashMap<>(map));
+    }
+
+    @Test
+    void a_put_all_that_has_written_a_batch_is_not_reported_as_not_executed() {
+        Map<String, Integer> stopsTheNode = new AbstractMap<>() {
+            @Override
+            public Set<Entry<String, Integer>> entrySet() {
+                return new AbstractSet<>() {
+                    @Override
+                    public Iterator<Entry<String, Integer>> iterator() {
+                        return entries(size()).entrySet().stream()
+                                .peek(entry -> {
+                                    if (entry.getValue() == size() - 1) {
+                                        consort.stop("a");
+                                    }
+                                })
+                                .iterator();
+                    }
+
+                    @Override
+                    public int size() {
+                        return 3_000;
+                    }
+                };
+            }
+        };
+
+        assertThrows(OutcomeUnknownException.class, () -> map.putAll(stopsTheNode));
+    }
+
+    @Test
+    void put_all_waits_for_the_turn_of_a_key() {
+        map.put("10005", -1);
+        LockHandle turn = database.acquireTurn(LockRequest.exclusive("map.m", Key.of("10005")))
+                .join();
+        Caller<?> writer = Caller.start(Executors.callable(() -> map.putAll(entries(10))));
+        Caller.awaitRows(group, "map.m", 6);
+        assertEquals(-1, map.get("10005"));
+
+        database.unlock(turn).join();
+
+        writer.join();
+        assertEquals(entries(10), new HashMap<>(map));
+    }
+
+    @Test
+    void a_deleted_map_has_no_table_and_its_listener_misses_nothing() throws InterruptedException {
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        map.listen(new DistributedMap.Listener<>() {
+            @Override
+            public void changed(String key, Optional<Integer> value) {
+                events.add(key + "=" + value.orElse(null));
+            }
+
+            @Override
+            public void missed() {
+                events.add("missed");
+            }
+        });
+        map.put("old", 1);
+
+        map.delete();
+        map.delete();
+
+        assertFalse(database.tables().containsKey("map.m"));
+        map.put("new", 2);
+        for (String expected : List.of("old=1", "old=null", "new=2")) {
+            assertEquals(expected, Caller.next(events));
+        }
+    }
+
+    @Test
+    void a_deleted_queue_loses_all_items_and_its_workers_get_later_items() throws InterruptedException {
+        WorkQueue<Integer> queue = WorkQueue.of(group, "q", Integer.class);
+        WorkQueue<Integer> other = WorkQueue.of(group, "qq", Integer.class);
+        other.add(0);
+        queue.add(1);
+        queue.add(2);
+        var acknowledged = queue.take();
+        var closed = queue.take();
+        long before = logIndex();
+        var worker = Caller.start(queue::take);
+        // The worker has tried once before and once after it began to watch.
+        Caller.awaitAt(group, () -> logIndex() >= before + 2);
+
+        queue.delete();
+
+        assertFalse(acknowledged.ack());
+        closed.close();
+        assertEquals(List.of(0L, 1L), List.of(queue.size(), other.size()));
+        queue.add(3);
+        assertEquals(3, worker.join().value());
+        assertTrue(worker.join().ack());
+    }
+
+    @Test
+    void a_deleted_topic_has_no_row_and_keeps_its_subscribers() throws InterruptedException {
+        BlockingQueue<Integer> received = new LinkedBlockingQueue<>();
+        Topic<Integer> topic = Topic.of(group, "t", Integer.class);
+        topic.subscribe(received::add);
+        topic.publish(1);
+
+        topic.delete();
+
+        assertEquals(0, requireNonNull(database.tables().get("objects.topics")).rows());
+        topic.publish(2);
+        assertEquals(List.of(1, 2), List.of(Caller.next(received), Caller.next(received)));
+    }
+}
