@@ -6,9 +6,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
@@ -16,10 +18,16 @@ import org.consort.Group;
 import org.consort.Registration;
 import org.consort.models.encoding.PlainEncoding;
 import org.consort.spi.Utf8;
+import org.consort.spi.replication.TypeArguments;
 import org.consort.spi.replication.ValueEncoding;
 
-/** See {@link Codec#of(Class)}. */
-record BuiltInCodec<T>(Class<T> type, PlainEncoding encoding) implements Codec<T> {
+/**
+ * See {@link Codec#of(Class)}.
+ *
+ * @param type the class of the values
+ * @param generic that class with its type arguments
+ */
+record BuiltInCodec<T>(Class<T> type, Type generic, PlainEncoding encoding) implements Codec<T> {
 
     private static final PlainEncoding KEYS = new PlainEncoding();
     private static final PlainEncoding VALUES = PlainEncoding.evolving(Optional.empty());
@@ -33,10 +41,24 @@ record BuiltInCodec<T>(Class<T> type, PlainEncoding encoding) implements Codec<T
         return of(type, WITH_FALLBACK.getOrDefault(group, VALUES));
     }
 
-    @SuppressWarnings("unchecked") // long.class and Long.class are both a Class<Long>.
-    private static <T> Codec<T> of(Class<T> type, PlainEncoding encoding) {
-        encoding.check(requireNonNull(type, "type"));
-        return new BuiltInCodec<>((Class<T>) MethodType.methodType(type).wrap().returnType(), encoding);
+    static <T> Codec<List<T>> listOf(Class<T> element) {
+        return of(
+                TypeArguments.parameterize(List.class, List.of(boxed(requireNonNull(element, "elementType")))), VALUES);
+    }
+
+    @SuppressWarnings("unchecked") // Callers pass the type of T.
+    private static <T> Codec<T> of(Type type, PlainEncoding encoding) {
+        if (requireNonNull(type, "type") == List.class && encoding == VALUES) {
+            throw new IllegalArgumentException(
+                    "List.class does not say what the elements are: pass Codec.listOf(Element.class) in its place");
+        }
+        encoding.check(type);
+        Type generic = type instanceof Class<?> plain ? boxed(plain) : type;
+        return new BuiltInCodec<>((Class<T>) TypeArguments.raw(generic), generic, encoding);
+    }
+
+    private static Class<?> boxed(Class<?> type) {
+        return MethodType.methodType(type).wrap().returnType();
     }
 
     /**
@@ -44,7 +66,7 @@ record BuiltInCodec<T>(Class<T> type, PlainEncoding encoding) implements Codec<T
      * absent.
      */
     static <T> Codec<T> forKeys(Codec<T> codec) {
-        return codec instanceof BuiltInCodec<T> builtIn ? of(builtIn.type, KEYS) : codec;
+        return codec instanceof BuiltInCodec<T> builtIn ? of(builtIn.generic, KEYS) : codec;
     }
 
     static Registration registerFallback(Group group, ValueEncoding fallback) {
@@ -64,7 +86,7 @@ record BuiltInCodec<T>(Class<T> type, PlainEncoding encoding) implements Codec<T
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
-            encoding.write(checked, type, out);
+            encoding.write(checked, generic, out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -84,10 +106,10 @@ record BuiltInCodec<T>(Class<T> type, PlainEncoding encoding) implements Codec<T
         ByteBuffer in = ByteBuffer.wrap(bytes);
         Object value;
         try {
-            value = encoding.read(in, type);
+            value = encoding.read(in, generic);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "the stored bytes are not a " + type.getName() + ": " + e.getMessage(), e);
+                    "the stored bytes are not a " + generic.getTypeName() + ": " + e.getMessage(), e);
         }
         if (value == null || in.hasRemaining()) {
             throw new IllegalArgumentException(otherType());
@@ -101,6 +123,7 @@ record BuiltInCodec<T>(Class<T> type, PlainEncoding encoding) implements Codec<T
     }
 
     private String otherType() {
-        return "the stored bytes are not a " + type.getName() + ": use the same type for this object on all members";
+        return "the stored bytes are not a " + generic.getTypeName()
+                + ": use the same type for this object on all members";
     }
 }

@@ -2,6 +2,7 @@ package org.consort.objects;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import org.consort.Group;
@@ -40,6 +41,17 @@ public interface Codec<T> {
      */
     static <T> Codec<T> of(Class<T> type) {
         return BuiltInCodec.of(type);
+    }
+
+    /**
+     * Returns the built-in codec of lists, for example {@code Codec.listOf(Order.class)}. The elements may have any
+     * type that {@link #of(Class)} supports, and may change between deployments in the same ways. A decoded list is a
+     * modifiable copy.
+     *
+     * @throws IllegalArgumentException if the type is not supported
+     */
+    static <T> Codec<List<T>> listOf(Class<T> elementType) {
+        return BuiltInCodec.listOf(elementType);
     }
 
     /**

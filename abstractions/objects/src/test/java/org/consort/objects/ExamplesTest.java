@@ -76,6 +76,13 @@ class ExamplesTest {
     }
 
     @Test
+    void list_as_a_value() {
+        var tags = DistributedMap.of(group, "tags", Codec.of(String.class), Codec.listOf(String.class));
+        tags.put("tea", List.of("green", "loose"));
+        assertEquals(List.of("green", "loose"), tags.get("tea"));
+    }
+
+    @Test
     void next_id() {
         IdGenerator orders = IdGenerator.of(group, "orders");
         long id = orders.next();
