@@ -118,6 +118,37 @@ public final class DistributedCounter {
         return addAndGet(-1);
     }
 
+    /**
+     * Adds to the value without waiting for the group. The future completes with the new value. The
+     * {@linkplain org.consort.objects package} describes the order, threads and errors of asynchronous writes.
+     */
+    public CompletableFuture<Long> addAndGetAsync(long delta) {
+        return writeAsync(Transaction.builder().add(table.name(), key, delta));
+    }
+
+    /** Adds 1, as {@link #addAndGetAsync} does. */
+    public CompletableFuture<Long> incrementAndGetAsync() {
+        return addAndGetAsync(1);
+    }
+
+    /**
+     * Sets the value without waiting for the group. The future completes with that value. See {@link #addAndGetAsync}.
+     */
+    public CompletableFuture<Long> setAsync(long value) {
+        return writeAsync(
+                Transaction.builder().put(table.name(), key, bytes(value)).get(table.name(), key));
+    }
+
+    private CompletableFuture<Long> writeAsync(Transaction.Builder steps) {
+        return table.session()
+                .asyncWrites()
+                .submit(
+                        table,
+                        new WriteBatch.Write(key, steps, Long.BYTES),
+                        () -> {},
+                        row -> row.orElseThrow().number());
+    }
+
     /** Sets the value if it is the expected one. Returns whether it was. */
     public boolean compareAndSet(long expected, long value) {
         // Adding 0 creates a missing row.

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -56,10 +57,11 @@ import org.jspecify.annotations.Nullable;
  * members, for as long as this one is cut off. {@link #getLinearizable} does not lag. Iterators are weakly consistent,
  * and values are copies.
  *
- * <p><b>Writes</b> are one entry of the log each. {@code compute} and {@code merge} call their function on the caller's
- * thread. After a conflict, the writers of that key take turns, and the function runs again. It must not write that
- * key. {@code computeIfAbsent} trusts a local read that finds the key. Bulk operations are not atomic. If the codec
- * can't decode the previous value, {@code put}, {@code replace} and {@code remove} throw after they have written.
+ * <p><b>Writes</b> are one entry of the log each, except that {@link #putAll}, {@link #clear} and asynchronous writes
+ * share entries. {@code compute} and {@code merge} call their function on the caller's thread. After a conflict, the
+ * writers of that key take turns, and the function runs again. It must not write that key. {@code computeIfAbsent}
+ * trusts a local read that finds the key. Bulk operations are not atomic. If the codec can't decode the previous value,
+ * {@code put}, {@code replace} and {@code remove} throw after they have written.
  *
  * <p>Keys are compared by their encoded bytes. Values are decoded, and match if they are equal or encode alike, so a
  * class needs no {@code equals}. Neither may be null. A key has at most 8,191 bytes, and a value 1.5 MiB. The map is
@@ -266,6 +268,34 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     public @Nullable V remove(Object key) {
         Key row = encode(key);
         return previous(row, transaction().get(table.name(), row).delete(table.name(), row));
+    }
+
+    /**
+     * Writes an entry without waiting for the group. The future completes with the previous value. The
+     * {@linkplain org.consort.objects package} describes the order, threads and errors of asynchronous writes.
+     */
+    public CompletableFuture<Optional<V>> putAsync(K key, V value) {
+        Key row = encode(key);
+        byte[] bytes = encodeValue(value);
+        return previousAsync(row, put(transaction().get(table.name(), row), row, bytes), bytes.length);
+    }
+
+    /**
+     * Removes an entry in the way in which {@link #putAsync} writes one. The future completes with the previous value.
+     */
+    public CompletableFuture<Optional<V>> removeAsync(K key) {
+        Key row = encode(key);
+        return previousAsync(row, transaction().get(table.name(), row).delete(table.name(), row), 0);
+    }
+
+    private CompletableFuture<Optional<V>> previousAsync(Key row, Transaction.Builder getThenWrite, int valueBytes) {
+        return table.session()
+                .asyncWrites()
+                .submit(
+                        table,
+                        new WriteBatch.Write(row, getThenWrite, valueBytes),
+                        () -> checkKeyType(row),
+                        previous -> previous.map(this::value));
     }
 
     @Override

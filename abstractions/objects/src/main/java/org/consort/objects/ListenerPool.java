@@ -1,5 +1,6 @@
 package org.consort.objects;
 
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -27,6 +28,10 @@ final class ListenerPool {
     static final ListenerPool EVENTS = new ListenerPool("consort-objects-listener", THREADS);
     /** A holder must learn of its loss even if other listeners are busy. */
     static final ListenerPool LOSSES = new ListenerPool("consort-objects-loss", MAX_THREADS);
+    /** Sends asynchronous writes. It runs no listeners, since those may wait for the writes. */
+    static final ListenerPool WRITERS = new ListenerPool("consort-objects-writer", THREADS);
+    /** Completes the futures of asynchronous writes, and so runs their stages. */
+    static final ListenerPool COMPLETIONS = new ListenerPool("consort-objects-completion", THREADS);
 
     private static final Logger LOG = LoggerFactory.getLogger(ListenerPool.class);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -68,6 +73,13 @@ final class ListenerPool {
     void execute(Runnable task) {
         tasks.add(task);
         serveQueue();
+    }
+
+    /** Runs tasks that are usually brief. They share one thread, unless that thread stalls. */
+    void executeAll(List<Runnable> brief) {
+        tasks.addAll(brief);
+        serveQueue();
+        watch();
     }
 
     /** Whether a task with more work should give up its thread. */
@@ -140,5 +152,9 @@ final class ListenerPool {
         }
         isWatching.set(false);
         serveQueue();
+        if (!tasks.isEmpty()) {
+            // One more worker may not be enough for all tasks that wait.
+            watch();
+        }
     }
 }

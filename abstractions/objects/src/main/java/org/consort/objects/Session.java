@@ -2,6 +2,7 @@ package org.consort.objects;
 
 import static java.util.Objects.requireNonNull;
 
+import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -55,6 +56,7 @@ final class Session {
     private final long leaseNanos;
     private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
     private final Map<Object, Deque<CompletableFuture<Void>>> queues = new ConcurrentHashMap<>();
+    private final AsyncWrites asyncWrites = new AsyncWrites();
     private final AtomicBoolean isTicking = new AtomicBoolean();
 
     /** This node was a member at this time, or later. */
@@ -70,15 +72,20 @@ final class Session {
         this.confirmedNanos = new AtomicLong(System.nanoTime() - leaseNanos);
     }
 
-    /** Two threads may create a session each. Both work, and only send more messages. */
+    /** A group has one session at a time, because the order of local writes and of local waiters depends on that. */
     static Session of(Group group) {
         WeakReference<Session> known = SESSIONS.get(requireNonNull(group, "group"));
         Session session = known == null ? null : known.get();
-        if (session == null) {
-            session = new Session(group);
-            SESSIONS.put(group, new WeakReference<>(session));
+        if (session != null) {
+            return session;
         }
-        return session;
+        Session created = new Session(group);
+        Session current = SESSIONS.merge(
+                        group, new WeakReference<>(created), (old, own) -> old.refersTo(null) ? own : old)
+                .get();
+        Reference.reachabilityFence(created);
+        // The session of another thread may just have been collected.
+        return current == null ? of(group) : current;
     }
 
     Group group() {
@@ -87,6 +94,10 @@ final class Session {
 
     Database database() {
         return database;
+    }
+
+    AsyncWrites asyncWrites() {
+        return asyncWrites;
     }
 
     boolean hasLeft() {

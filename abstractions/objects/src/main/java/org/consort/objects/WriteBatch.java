@@ -50,6 +50,10 @@ final class WriteBatch {
             return steps.size() + 1;
         }
 
+        boolean isAddition() {
+            return steps.get(0) instanceof TransactionStep.Add;
+        }
+
         int bytes() {
             return valueBytes + stepCount() * (STEP_BYTES + key.length());
         }
@@ -98,13 +102,14 @@ final class WriteBatch {
 
     /**
      * Returns false if the write needs another batch; an empty batch takes any write. A batch writes each row only
-     * once, because listeners would see only the last value.
+     * once, because listeners would see only the last value. Additions are the exception: counters have no listeners.
      */
     boolean tryAdd(Write write) {
         boolean fits = steps + write.stepCount() <= Transaction.MAX_STEPS && bytes + write.bytes() <= LIMIT_BYTES;
-        if (!(fits || writes.isEmpty()) || !keys.add(write.key())) {
+        if (!writes.isEmpty() && !(fits && (write.isAddition() || !keys.contains(write.key())))) {
             return false;
         }
+        keys.add(write.key());
         writes.add(write);
         steps += write.stepCount();
         bytes += write.bytes();

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -80,6 +81,15 @@ class ExamplesTest {
         var tags = DistributedMap.of(group, "tags", Codec.of(String.class), Codec.listOf(String.class));
         tags.put("tea", List.of("green", "loose"));
         assertEquals(List.of("green", "loose"), tags.get("tea"));
+    }
+
+    @Test
+    void asynchronous_puts() {
+        var prices = DistributedMap.of(group, "prices", String.class, Long.class);
+        CompletableFuture<?> tea = prices.putAsync("tea", 250L);
+        CompletableFuture<?> coffee = prices.putAsync("coffee", 300L);
+        CompletableFuture.allOf(tea, coffee).join();
+        assertEquals(2, prices.size());
     }
 
     @Test

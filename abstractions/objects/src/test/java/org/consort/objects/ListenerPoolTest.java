@@ -1,9 +1,11 @@
 package org.consort.objects;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -35,6 +37,20 @@ class ListenerPoolTest {
         IntStream.range(0, 1000).forEach(i -> timers.remove().run());
 
         assertEquals(ListenerPool.MAX_THREADS, threads.size());
+    }
+
+    @Test
+    void brief_tasks_share_a_thread_and_get_more_threads_for_as_long_as_they_stall() {
+        List<Runnable> brief = new ArrayList<>(Collections.nCopies(ListenerPool.MIN_CALLS, () -> {}));
+        // The first check finds enough progress. The second finds a stall.
+        brief.add(() -> IntStream.range(0, 2).forEach(i -> timers.remove().run()));
+        brief.add(() -> {});
+        pool.executeAll(brief);
+        assertEquals(1, threads.size());
+
+        threads.get(0).run();
+
+        assertTrue(threads.size() > ListenerPool.THREADS / 2, threads.size() + " threads");
     }
 
     @Test

@@ -1,0 +1,196 @@
+package org.consort.objects;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.consort.Group;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.OutcomeUnknownException;
+import org.consort.database.Row;
+import org.consort.spi.CallbackFuture;
+
+/**
+ * The asynchronous writes of a session. Each table has a queue, and one {@link WriteBatch} of that queue is in progress
+ * at a time. So a write that must be sent again, because the group was busy or the table was missing, is not overtaken.
+ * Thread-safe.
+ */
+final class AsyncWrites {
+
+    /** How much memory the unfinished writes may take. */
+    static final int LIMIT_BYTES = 16 << 20;
+
+    /** What a waiting write takes in addition to its steps. */
+    private static final int WRITE_BYTES = 256;
+
+    private final Semaphore room = new Semaphore(LIMIT_BYTES, true);
+
+    /** Guards {@link #queues}. */
+    private final Lock lock = new ReentrantLock();
+
+    /** By the name of the table. A table has an entry for as long as a task sends its writes. */
+    private final Map<String, Deque<Pending<?>>> queues = new HashMap<>();
+
+    private record Pending<T>(
+            Table table,
+            WriteBatch.Write write,
+            Runnable check,
+            Function<Optional<Row>, T> result,
+            Deadline deadline,
+            CompletableFuture<T> future) {
+
+        int bytes() {
+            return WRITE_BYTES + write.bytes();
+        }
+
+        void complete(Outcome<Optional<Row>> outcome) {
+            try {
+                future.complete(result.apply(outcome.orThrow()));
+            } catch (RuntimeException | Error e) {
+                future.completeExceptionally(e);
+            }
+        }
+    }
+
+    /**
+     * Queues a write that returns one row. Waits if the queues are full, unless this thread must not wait.
+     *
+     * @param check runs before the write is sent. It may block, and fails the write if it throws
+     * @param result converts the returned row. It may run application code
+     */
+    <T> CompletableFuture<T> submit(
+            Table table, WriteBatch.Write write, Runnable check, Function<Optional<Row>, T> result) {
+        Pending<T> pending = new Pending<>(table, write, check, result, Deadline.forRequest(), new CallbackFuture<>());
+        if (!reserve(pending)) {
+            return CallbackFuture.failed(new NotExecutedException(
+                    Outcome.Reason.BUSY,
+                    "the unfinished asynchronous writes of this node take " + (LIMIT_BYTES >> 20)
+                            + " MiB: wait for some of their futures before you write more"));
+        }
+        lock.lock();
+        try {
+            boolean isIdle = !queues.containsKey(table.name());
+            queues.computeIfAbsent(table.name(), name -> new ArrayDeque<>()).add(pending);
+            if (isIdle) {
+                sendSoon(table.name());
+            }
+        } finally {
+            lock.unlock();
+        }
+        return pending.future();
+    }
+
+    private boolean reserve(Pending<?> pending) {
+        long limitNanos = Threads.mayWait() ? pending.deadline().limitNanos() : 0;
+        boolean wasInterrupted = false;
+        try {
+            while (true) {
+                try {
+                    long nanos = limitNanos - pending.deadline().elapsedNanos();
+                    return room.tryAcquire(pending.bytes(), nanos, TimeUnit.NANOSECONDS);
+                } catch (InterruptedException e) {
+                    wasInterrupted = true;
+                }
+            }
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void sendSoon(String table) {
+        ListenerPool.WRITERS.execute(() -> take(table).ifPresent(writes -> {
+            try {
+                while (!writes.isEmpty()) {
+                    sendBatch(writes);
+                }
+            } finally {
+                sendSoon(table);
+            }
+        }));
+    }
+
+    /** Takes all waiting writes of a table. If there are none, the next write starts another task. */
+    private Optional<Deque<Pending<?>>> take(String table) {
+        lock.lock();
+        try {
+            Optional<Deque<Pending<?>>> writes =
+                    Optional.ofNullable(queues.remove(table)).filter(queue -> !queue.isEmpty());
+            writes.ifPresent(taken -> queues.put(table, new ArrayDeque<>()));
+            return writes;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Removes the first writes, as many as fit into a batch, and sends them. */
+    private void sendBatch(Deque<Pending<?>> writes) {
+        // Views with different fences have different tables.
+        Table table = writes.getFirst().table();
+        WriteBatch batch = new WriteBatch(table);
+        Deque<Pending<?>> sent = new ArrayDeque<>();
+        while (!writes.isEmpty() && writes.getFirst().table().equals(table)) {
+            Optional<Throwable> refusal = refusal(writes.getFirst());
+            if (refusal.isPresent()) {
+                fail(writes.removeFirst(), refusal.get());
+            } else if (batch.tryAdd(writes.getFirst().write())) {
+                sent.add(writes.removeFirst());
+            } else {
+                break;
+            }
+        }
+        try {
+            batch.send(outcomes -> complete(sent, outcomes));
+        } catch (RuntimeException | Error e) {
+            sent.forEach(pending -> fail(pending, new OutcomeUnknownException("the write failed: " + e, e)));
+        }
+    }
+
+    /**
+     * Why a write is not sent. It waits behind other writes for as long as it takes, but not for an unavailable group.
+     */
+    private static Optional<Throwable> refusal(Pending<?> pending) {
+        Group group = pending.table().session().group();
+        try {
+            if (pending.deadline().isOver() && group.state() != Group.State.ACTIVE) {
+                return Optional.of(new NotExecutedException(
+                        Outcome.Reason.BLOCKED,
+                        "the write has waited too long behind earlier writes; this node is " + group.state() + " "
+                                + group.stateDetail()));
+            }
+            pending.check().run();
+            return Optional.empty();
+        } catch (RuntimeException | Error e) {
+            return Optional.of(e);
+        }
+    }
+
+    /** The stages of a future are application code, which may wait for a later write. So other threads run them. */
+    private void complete(Deque<Pending<?>> sent, List<Outcome<Optional<Row>>> outcomes) {
+        List<Runnable> completions = new ArrayList<>(outcomes.size());
+        int bytes = 0;
+        for (Outcome<Optional<Row>> outcome : outcomes) {
+            Pending<?> pending = sent.removeFirst();
+            bytes += pending.bytes();
+            completions.add(() -> pending.complete(outcome));
+        }
+        room.release(bytes);
+        ListenerPool.COMPLETIONS.executeAll(completions);
+    }
+
+    private void fail(Pending<?> pending, Throwable failure) {
+        room.release(pending.bytes());
+        ListenerPool.COMPLETIONS.execute(() -> pending.future().completeExceptionally(failure));
+    }
+}

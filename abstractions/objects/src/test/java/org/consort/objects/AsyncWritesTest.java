@@ -1,0 +1,192 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.consort.ConsortException;
+import org.consort.Group;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.database.Database;
+import org.consort.database.DatabaseError;
+import org.consort.database.Key;
+import org.consort.database.LockHandle;
+import org.consort.database.LockRequest;
+import org.consort.junit.ConsortExtension;
+import org.consort.spi.ThreadRole;
+import org.consort.testkit.transport.Await;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class AsyncWritesTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(1);
+
+    private Group group;
+    private Database database;
+    private DistributedMap<String, Integer> map;
+
+    @BeforeEach
+    void use_the_member() {
+        group = consort.group("a");
+        database = group.get(Database.class);
+        map = DistributedMap.of(group, "m", String.class, Integer.class);
+    }
+
+    /** Makes all later asynchronous writes to the map wait, until the returned turn is released. */
+    private LockHandle holdBackWrites() {
+        map.put("first", 0);
+        LockHandle turn = database.acquireTurn(LockRequest.exclusive("map.m", Key.of("first")))
+                .join();
+        map.removeAsync("first");
+        return turn;
+    }
+
+    private static Throwable failure(CompletableFuture<?> future) {
+        return assertThrows(CompletionException.class, future::join).getCause();
+    }
+
+    @Test
+    void writes_take_effect_in_order_and_listeners_see_every_value() throws InterruptedException {
+        BlockingQueue<Optional<Integer>> seen = new LinkedBlockingQueue<>();
+        map.listen((key, value) -> {
+            if (key.equals("k0")) {
+                seen.add(value);
+            }
+        });
+
+        // The first writes find no table, and are sent again.
+        var futures = IntStream.range(0, 1_000)
+                .mapToObj(i -> map.putAsync("k" + i % 10, i))
+                .toList();
+        assertEquals(Optional.of(990), map.removeAsync("k0").join());
+
+        for (int i = 0; i < 1_000; i++) {
+            assertEquals(
+                    i < 10 ? Optional.empty() : Optional.of(i - 10),
+                    futures.get(i).join());
+        }
+        for (int i = 0; i < 1_000; i += 10) {
+            assertEquals(Optional.of(i), Caller.next(seen));
+        }
+        assertEquals(Optional.empty(), Caller.next(seen));
+    }
+
+    @Test
+    void waiting_writes_share_an_entry_of_the_log() {
+        LockHandle turn = holdBackWrites();
+        var futures =
+                IntStream.range(0, 100).mapToObj(i -> map.putAsync("k" + i, i)).toList();
+        database.unlock(turn).join();
+        futures.forEach(CompletableFuture::join);
+
+        long revisions = IntStream.range(0, 100)
+                .mapToLong(i ->
+                        database.get("map.m", Key.of("k" + i)).orElseThrow().revision())
+                .distinct()
+                .count();
+        // The batch that met the turn was halved until the first write was alone.
+        assertTrue(revisions <= 8, revisions + " revisions");
+    }
+
+    @Test
+    void each_addition_gets_its_own_result_and_an_overflow_fails_alone() {
+        DistributedCounter counter = DistributedCounter.of(group, "n");
+        counter.setAsync(10);
+        List<CompletableFuture<Long>> futures = new ArrayList<>();
+        IntStream.range(0, 100).forEach(i -> futures.add(counter.incrementAndGetAsync()));
+        CompletableFuture<Long> overflow = counter.addAndGetAsync(Long.MAX_VALUE);
+        IntStream.range(0, 100).forEach(i -> futures.add(counter.incrementAndGetAsync()));
+
+        assertEquals(
+                LongStream.rangeClosed(11, 210).boxed().toList(),
+                futures.stream().map(CompletableFuture::join).toList());
+        assertTrue(Outcome.of(overflow).join().isRejected(DatabaseError.CONFLICT));
+        assertEquals(210, counter.get());
+    }
+
+    @Test
+    void each_write_keeps_the_fence_the_time_to_live_and_the_key_type_of_its_view() {
+        DistributedLock lock = DistributedLock.of(group, "x");
+        lock.lock();
+        map.put("kept", 0);
+        LockHandle turn = holdBackWrites();
+        var fenced = map.fencedBy(lock.lease()).putAsync("fenced", 1);
+        var otherKey = DistributedMap.of(group, "m", Long.class, Integer.class).putAsync(1L, 2);
+        var expiring = map.withTimeToLive(Duration.ofMillis(1)).putAsync("expiring", 3);
+        lock.unlock();
+
+        database.unlock(turn).join();
+
+        assertTrue(Outcome.of(fenced).join().isRejected(DatabaseError.STALE_TOKEN));
+        assertInstanceOf(IllegalArgumentException.class, failure(otherKey));
+        expiring.join();
+        Caller.awaitRows(group, "map.m", 1);
+        assertEquals(Map.of("kept", 0), map);
+    }
+
+    @Test
+    void a_stage_may_wait_for_a_later_write_of_the_same_batch() {
+        LockHandle turn = holdBackWrites();
+        var futures =
+                IntStream.range(0, 16).mapToObj(i -> map.putAsync("k" + i, i)).toList();
+        var stage = futures.get(14).thenApply(previous -> {
+            futures.get(15).join();
+            return map.putAsync("k0", -1).join();
+        });
+
+        database.unlock(turn).join();
+
+        assertEquals(Optional.of(0), stage.join());
+    }
+
+    @Test
+    void when_the_queues_are_full_a_thread_waits_and_a_callback_gets_busy() {
+        var large = DistributedMap.of(group, "m", String.class, byte[].class);
+        byte[] value = new byte[AsyncWrites.LIMIT_BYTES / 16];
+        LockHandle turn = holdBackWrites();
+        IntStream.range(0, 15).forEach(i -> large.putAsync("k" + i, value));
+
+        List<CompletableFuture<?>> inCallback = new ArrayList<>();
+        ThreadRole.CALLBACK.run(() -> inCallback.add(large.putAsync("refused", value)));
+        var waiter = Caller.start(() -> large.putAsync("last", value));
+        Await.real(30_000).until("it waits", () -> waiter.thread().getState() == Thread.State.TIMED_WAITING);
+
+        assertEquals(
+                Outcome.Reason.BUSY,
+                assertInstanceOf(NotExecutedException.class, failure(inCallback.get(0)))
+                        .reason());
+        assertFalse(waiter.result().isDone());
+        database.unlock(turn).join();
+        waiter.join().join();
+        assertEquals(16, large.size());
+    }
+
+    @Test
+    void waiting_writes_fail_when_the_node_stops() {
+        holdBackWrites();
+        var waiting = map.putAsync("k", 1);
+
+        consort.kill("a");
+
+        Stream.of(waiting, map.putAsync("k", 2))
+                .forEach(future -> assertInstanceOf(ConsortException.class, failure(future)));
+    }
+}
