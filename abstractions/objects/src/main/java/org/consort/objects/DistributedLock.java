@@ -1,11 +1,13 @@
 package org.consort.objects;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
@@ -23,10 +25,13 @@ import org.consort.database.LockRequest;
  * }
  * }</pre>
  *
- * <p>The lock belongs to a thread, and is reentrant. It is fair: waiting threads get it in the order of the group's
- * log, but a thread queues again if its member rejoins or updates the database's bundle. It is released when its member
- * crashes, leaves or is excluded, but not when its thread ends. Deadlocks between locks are not detected. A group has
- * at most 16,384 locks that are held or waited for.
+ * <p>The lock belongs to a thread, and is reentrant. It is fair: members take turns in the order of the group's log,
+ * and the threads of a member get it in the order of their calls. Any number of threads may wait. A member queues again
+ * if it rejoins or updates the database's bundle. The lock is released when its member crashes, leaves or is excluded,
+ * but not when its thread ends. Deadlocks between locks are not detected.
+ *
+ * <p>A group has at most 16,384 locks that are held or requested. Each holder counts, also of a read lock. All threads
+ * of a member that wait for the same lock count as one request, or as up to 16 if they are readers.
  *
  * <p>After the lease is lost, {@link #unlock} and attempts to lock again throw {@link LockLostException}, until the
  * thread has unlocked as often as it had locked. The {@linkplain org.consort.objects package} describes threads,
@@ -69,8 +74,8 @@ public final class DistributedLock implements Lock {
     }
 
     /**
-     * Acquires the lock if it is free and nobody waits for it. Returns false if the group does not answer within a
-     * second.
+     * Acquires the lock if it is free and no request waits for it in the group. Returns false if the group does not
+     * answer within a second.
      */
     @Override
     public boolean tryLock() {
@@ -90,10 +95,21 @@ public final class DistributedLock implements Lock {
             HELD.get().put(id, new Holding(held.lease(), held.count() + 1));
             return Optional.of(held.lease());
         }
+        LockRequest request = request();
+        Lease.Target target = new Lease.Target(table, toString(), request, table.database()::unlock);
+        // The other threads of this node wait for a writer, so the writer must not wait behind them for the read lock.
         Optional<Lease> lease =
-                Lease.acquire(new Lease.Target(table, toString(), request(), table.database()::unlock), deadline);
+                request.heldLock().isPresent() ? Lease.acquire(target, deadline) : acquireInTurn(target, deadline);
         lease.ifPresent(granted -> HELD.get().put(id, new Holding(granted, 1)));
         return lease;
+    }
+
+    private Optional<Lease> acquireInTurn(Lease.Target target, Deadline deadline) {
+        Supplier<Optional<Lease>> ask = () -> Lease.acquire(target, deadline);
+        return table.session()
+                .inTurn(List.of(table.name(), id.key()), !id.isExclusive(), deadline, () -> Optional.of(ask.get()))
+                // A short timeout may end before the turn comes, although the lock is free. That attempt does not wait.
+                .orElseGet(() -> deadline.withGrace().isOver() ? Optional.empty() : ask.get());
     }
 
     private LockRequest request() {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
@@ -326,9 +329,9 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_writer_can_downgrade_while_another_writer_waits() {
+    void a_writer_can_downgrade_while_another_writer_of_its_node_waits() {
         pair("a").writeLock().lock();
-        Caller<Long> writer = lockAndUnlock("c");
+        Caller<Long> writer = lockAndUnlock("a");
         Caller.awaitLocks(consort.group("a"), 2);
         pair("a").readLock().lock();
         pair("a").writeLock().unlock();
@@ -336,6 +339,66 @@ class DistributedLockTest {
         assertFalse(writer.result().isDone());
         pair("a").readLock().unlock();
         writer.join();
+    }
+
+    @Test
+    void local_threads_wait_in_order_behind_one_request_and_may_give_up() throws InterruptedException {
+        lock("a").lock();
+        List<Caller<Long>> waiters = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            waiters.add(parked(lockAndUnlock("b")));
+        }
+        Caller.awaitLocks(consort.group("b"), 2);
+        assertFalse(lock("b").tryLock());
+        assertFalse(lock("b").tryLock(10, TimeUnit.MILLISECONDS));
+        // The first of them has sent the request.
+        for (Caller<Long> leaving : List.of(waiters.remove(3), waiters.remove(0))) {
+            leaving.thread().interrupt();
+            assertInstanceOf(InterruptedException.class, leaving.failure());
+        }
+
+        lock("a").unlock();
+
+        List<Long> tokens = waiters.stream().map(Caller::join).toList();
+        assertEquals(tokens.stream().sorted().toList(), tokens);
+    }
+
+    @Test
+    void only_some_local_readers_wait_in_the_group_and_all_hold_the_lock_together() {
+        int count = LocalQueue.SHARED_TURNS + 4;
+        Phaser allHold = new Phaser(count);
+        Lock readLock = pair("b").readLock();
+        lock("a").lock();
+        List<Caller<Boolean>> readers = Stream.generate(() -> parked(Caller.start(ThreadKind.PLAIN, () -> {
+                    readLock.lock();
+                    allHold.arriveAndAwaitAdvance();
+                    readLock.unlock();
+                    return true;
+                })))
+                .limit(count)
+                .toList();
+        Caller.awaitLocks(consort.group("b"), 1 + LocalQueue.SHARED_TURNS);
+
+        lock("a").unlock();
+
+        readers.forEach(Caller::join);
+    }
+
+    @Test
+    void try_lock_gets_a_free_lock_although_another_local_thread_has_the_turn() {
+        Session session = Session.of(consort.group("a"));
+        Lock readLock = pair("a").readLock();
+
+        Optional<Boolean> isFree = session.inTurn(
+                List.of("objects.locks", Key.of("x")), Deadline.forRequest(), () -> Optional.of(isFree(readLock)));
+
+        assertEquals(Optional.of(true), isFree);
+    }
+
+    /** Waits until a caller is in the queue of its node. */
+    private static <T> Caller<T> parked(Caller<T> caller) {
+        Await.real(30_000).until("it waits", () -> caller.thread().getState() == Thread.State.TIMED_WAITING);
+        return caller;
     }
 
     private DistributedMap<String, String> map(String member) {
