@@ -239,7 +239,15 @@ class RandomFaultsTest {
                                 () -> map(group).put("other", number));
                     }
                 });
-            case 3 -> counted.increment(DistributedCounter.of(group, "n")::incrementAndGet);
+            case 3 -> {
+                DistributedCounter counter = DistributedCounter.of(group, "n");
+                counted.increment(
+                        random.nextBoolean()
+                                ? counter::incrementAndGet
+                                : () -> Outcome.of(counter.incrementAndGetAsync())
+                                        .join()
+                                        .orThrow());
+            }
             case 4 -> merged.increment(() -> requireNonNull(map(group).merge("sum", 1L, Long::sum)));
             case 5 -> {
                 queue(group).add(number);
