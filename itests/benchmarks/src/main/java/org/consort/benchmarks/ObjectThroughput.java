@@ -6,20 +6,33 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Lock;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.NodeSettings;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.Transaction;
+import org.consort.objects.Codec;
 import org.consort.objects.DistributedCounter;
 import org.consort.objects.DistributedLock;
 import org.consort.objects.DistributedMap;
@@ -32,9 +45,12 @@ import org.consort.processes.NodeProcess;
 import org.consort.processes.ProcessCluster;
 
 /**
- * Operations per second of the distributed objects: {@code ObjectThroughput PROTOCOL
- * [lock|counter|id|queue|put|merge|permit|topic:CALLERS]...}. Three processes form a group over TCP, and share the
- * calling threads.
+ * Operations per second of the distributed objects: {@code ObjectThroughput ring|quorum|durable
+ * [lock|counter|id|queue|put|put-async|put-all|transaction|merge|permit|topic:CALLERS]...}. Three processes form a
+ * group over TCP, and share the calling threads. {@code durable} is {@code quorum} with its log on disk.
+ *
+ * <p>A caller of {@code put-async} keeps 1,024 puts in progress. An operation of {@code put-all} writes 2,000 entries,
+ * and {@code transaction} writes the same entries with one transaction of the database.
  */
 public final class ObjectThroughput {
 
@@ -44,27 +60,43 @@ public final class ObjectThroughput {
     private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong("bench.warm.seconds", 40));
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int SAMPLES = 5;
+    private static final int ASYNC_PUTS = 1024;
+    private static final int BULK_ENTRIES = 2000;
 
     private ObjectThroughput() {}
 
-    /** Prints a line for each workload. */
+    /** Prints a line for each workload, with the ratio of its rate to that of the first workload. */
     public static void main(String[] arguments) throws Exception {
         ProcessCluster members = ProcessCluster.onLoopback();
         File errors = Files.createTempFile("consort-objects", ".log").toFile();
+        RunFolders folders = RunFolders.configured(true);
         try {
             for (int i = 0; i < MEMBERS; i++) {
-                List<String> words = List.of(arguments[0], String.valueOf(i));
+                List<String> words = List.of(
+                        arguments[0],
+                        String.valueOf(i),
+                        folders.data().resolve("m" + i).toString());
                 members.start(MemberProcesses.jvm(
                         Member.class, List.of("-Xms1g", "-Xmx1g", "-XX:+UseParallelGC"), words, errors));
                 members.get(i).await("JOINED", LIMIT);
             }
+            long first = 0;
             for (String workload : List.of(arguments).subList(1, arguments.length)) {
                 long[] rates = measure(members.nodes(), workload);
-                System.out.println("protocol=" + arguments[0] + " work=" + workload + " median_ops_s="
-                        + rates[SAMPLES / 2] + " samples=" + Arrays.toString(rates));
+                long median = rates[SAMPLES / 2];
+                first = first == 0 ? median : first;
+                System.out.printf(
+                        Locale.ROOT,
+                        "protocol=%s work=%s median_ops_s=%d ratio=%.2f samples=%s%n",
+                        arguments[0],
+                        workload,
+                        median,
+                        (double) median / first,
+                        Arrays.toString(rates));
             }
         } finally {
             members.close();
+            folders.remove();
             System.err.print(Files.readString(errors.toPath()));
             Files.delete(errors.toPath());
         }
@@ -103,13 +135,16 @@ public final class ObjectThroughput {
 
         private Member() {}
 
-        /** Takes the protocol and the member's number. */
+        /** Takes the protocol, the member's number, and the directory for a durable log. */
         public static void main(String[] arguments) throws Exception {
             int number = Integer.parseInt(arguments[1]);
             NodeSettings node =
                     NodeSettings.named("m" + number).with("tcp", "port", String.valueOf(FIRST_PORT + number));
-            Group group = Node.start(node)
-                    .join(GroupSettings.named("objects").protocol(arguments[0]).seeds("127.0.0.1:" + FIRST_PORT));
+            GroupSettings settings = GroupSettings.named("objects").seeds("127.0.0.1:" + FIRST_PORT);
+            Group group = arguments[0].equals("durable")
+                    ? Node.start(node.data(Path.of(arguments[2])))
+                            .join(settings.protocol("quorum").with("quorum.storage", "durable"))
+                    : Node.start(node).join(settings.protocol(arguments[0]));
             group.joined().join();
             System.out.println("JOINED");
             Member member = new Member();
@@ -172,6 +207,9 @@ public final class ObjectThroughput {
                 case "id" -> ids::next;
                 case "lock" -> lockAndUnlock(DistributedLock.of(group, "lock-" + caller));
                 case "put" -> () -> map.put(caller, 1L);
+                case "put-async" -> putAsync(map, caller);
+                case "put-all" -> putAll(map);
+                case "transaction" -> transaction(group, map);
                 case "merge" -> () -> map.merge(-1, 1L, Long::sum);
                 case "topic" -> Executors.callable(() -> topic.publish(caller));
                 case "permit" ->
@@ -186,6 +224,42 @@ public final class ObjectThroughput {
                     };
                 default -> throw new IllegalArgumentException("unknown workload " + kind);
             };
+        }
+
+        /** Each operation waits for the oldest put, and starts another with the same key. */
+        private static Callable<?> putAsync(DistributedMap<Integer, Long> map, int caller) {
+            Deque<CompletableFuture<?>> inProgress = new ArrayDeque<>();
+            AtomicLong count = new AtomicLong();
+            return () -> {
+                if (inProgress.size() == ASYNC_PUTS) {
+                    inProgress.remove().join();
+                }
+                int key = caller * ASYNC_PUTS + (int) (count.getAndIncrement() % ASYNC_PUTS);
+                return inProgress.add(map.putAsync(key, 1L));
+            };
+        }
+
+        private static Map<Integer, Long> bulkEntries() {
+            return IntStream.range(0, BULK_ENTRIES).boxed().collect(Collectors.toMap(key -> key, key -> 1L));
+        }
+
+        private static Callable<?> putAll(DistributedMap<Integer, Long> map) {
+            Map<Integer, Long> entries = bulkEntries();
+            return Executors.callable(() -> map.putAll(entries));
+        }
+
+        /** Writes the rows of {@link #putAll} to the map's table. They are encoded only once. */
+        private static Callable<?> transaction(Group group, DistributedMap<Integer, Long> map) {
+            map.putAll(bulkEntries());
+            Database database = group.get(Database.class);
+            Transaction.Builder steps = Transaction.builder();
+            byte[] value = Codec.of(Long.class).encode(1L);
+            bulkEntries()
+                    .keySet()
+                    .forEach(key ->
+                            steps.put("map.map", Key.of(Codec.of(Integer.class).encode(key)), value));
+            Transaction transaction = steps.build();
+            return () -> database.submit(transaction).join();
         }
 
         private static Callable<?> lockAndUnlock(Lock lock) {
