@@ -113,8 +113,8 @@ public interface StateMachine {
 
     /**
      * True while a caller at this node waits for the result of entries that are in the log already. Before an update
-     * replaces this machine, the host accepts no more submissions for it, and lets the log continue for a short while
-     * until this returns false. Called on the group's thread.
+     * replaces this machine, the host accepts only {@link StateMachineContext#submitUntilOrdered} from it, and lets the
+     * log continue for a short while until this returns false. Called on the group's thread.
      */
     default boolean isAwaited() {
         return false;

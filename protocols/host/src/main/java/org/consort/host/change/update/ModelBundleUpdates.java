@@ -52,6 +52,10 @@ public final class ModelBundleUpdates {
         Optional<CompletableFuture<Boolean>> back = Optional.empty();
         boolean settled;
         boolean isOverdue;
+
+        /** Set for the second drain, in which the machine's own entries are refused too. */
+        boolean refusesAll;
+
         long index;
 
         /** Transfer executor. */
@@ -236,7 +240,7 @@ public final class ModelBundleUpdates {
                     Objects.requireNonNull(state.levels().all().get(slot.name())));
             state.machines().put(new StateMachineLookup.Model(slot.name(), slot.target(), standIn, level));
             slot.setEnabled(false);
-            models.context(slot.number()).refuse(Optional.of(refusal(slot.name())));
+            models.context(slot.number()).refuse(Optional.of(refusal(slot.name())), false);
         }
         models.timers().clear(slot.number());
         models.context(slot.number()).close();
@@ -264,11 +268,25 @@ public final class ModelBundleUpdates {
             context.finish(End.MUST_REJOIN, "model '" + slot.name() + "' is being replaced at " + context.self());
             return;
         }
-        context(update).refuse(Optional.of(update.refusal()));
+        // The machine may need entries of its own to answer the requests that are in the log already.
+        context(update).refuse(Optional.of(update.refusal()), true);
         // Draining waits for this announcement too. A raise that precedes it still finds the machine.
         upgrade.withdraw(slot.name());
+        beginDrain(update);
+    }
+
+    private void beginDrain(Update update) {
+        boolean isLast = update.refusesAll;
+        update.settled = false;
         drain(update);
-        context.environment().after(DRAIN_NANOS, () -> context.execute(() -> drainTimedOut(update)));
+        context.environment()
+                .after(
+                        DRAIN_NANOS,
+                        () -> context.execute(() -> {
+                            if (isLast == update.refusesAll) {
+                                drainTimedOut(update);
+                            }
+                        }));
     }
 
     private void drain(Update update) {
@@ -319,12 +337,18 @@ public final class ModelBundleUpdates {
             forget(update);
             update.gone.complete(true);
             return;
+        } else if (!update.settled) {
+            return;
         }
         StateMachine machine = machine(update);
-        if (machine.isAwaited() && !update.isOverdue) {
+        if (update.refusesAll) {
+            save(update, machine);
+        } else if (machine.isAwaited() && !update.isOverdue) {
             context.environment().after(POLL_NANOS, () -> context.execute(() -> saveWhenIdle(update)));
         } else {
-            save(update, machine);
+            update.refusesAll = true;
+            context(update).refuse(Optional.of(update.refusal()), false);
+            beginDrain(update);
         }
     }
 
@@ -401,7 +425,7 @@ public final class ModelBundleUpdates {
         }
         update.back = Optional.of(back);
         ModelContext next = models.newContext(slot.number(), slot.target());
-        next.refuse(Optional.of(update.refusal()));
+        next.refuse(Optional.of(update.refusal()), false);
         StateMachine machine = slot.model().orElseThrow().machine(next);
         context.executors().transfer().execute(() -> {
             Optional<String> failure = restore(machine, update);
@@ -446,7 +470,7 @@ public final class ModelBundleUpdates {
             context.finish(End.FAILED, tooOld.get());
             return;
         }
-        context(update).refuse(Optional.empty());
+        context(update).refuse(Optional.empty(), false);
         standIn.replay(machine, update.slot.version());
         forget(update);
         update.slot.serve();

@@ -36,6 +36,7 @@ public final class ModelContext implements StateMachineContext {
     private final int slot;
     private final int target;
     private volatile Optional<Outcome.NotExecuted<?>> refusal = Optional.empty();
+    private volatile Optional<Outcome.NotExecuted<?>> ownRefusal = Optional.empty();
     private final AtomicInteger entering = new AtomicInteger();
     private volatile boolean over;
 
@@ -62,8 +63,9 @@ public final class ModelContext implements StateMachineContext {
         this.target = target;
     }
 
-    /** From now on, everything that the machine submits is rejected with this, if it is present. Any thread. */
-    public void refuse(Optional<Outcome.NotExecuted<?>> with) {
+    /** From now on, submissions are rejected with this, if it is present: all, or all but the machine's own. */
+    public void refuse(Optional<Outcome.NotExecuted<?>> with, boolean sparesOwnEntries) {
+        ownRefusal = sparesOwnEntries ? Optional.empty() : with;
         refusal = with;
     }
 
@@ -85,12 +87,13 @@ public final class ModelContext implements StateMachineContext {
 
     @Override
     public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
+        return submit(payload, level, false);
+    }
+
+    private CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level, boolean isOwn) {
         entering.incrementAndGet();
         try {
-            Optional<Outcome.NotExecuted<?>> refused = refusal;
-            if (refused.isEmpty()) {
-                refused = models.levelRefusal(slot, payload);
-            }
+            var refused = (isOwn ? ownRefusal : refusal).or(() -> models.levelRefusal(slot, payload));
             if (refused.isEmpty()) {
                 return submissions.submit(Entries.MESSAGE, target, payload, level);
             }
@@ -109,7 +112,7 @@ public final class ModelContext implements StateMachineContext {
                 .flip();
         boolean awaitsLevel =
                 context.isServing() && models.levelRefusal(slot, copy).isPresent();
-        submit(copy, Delivery.ATOMIC).thenAccept(outcome -> {
+        submit(copy, Delivery.ATOMIC, true).thenAccept(outcome -> {
             if (outcome instanceof Outcome.NotExecuted<?> refused
                     && (awaitsLevel || refused.reason().isRetryable())) {
                 // A member that has ended drops the task.
