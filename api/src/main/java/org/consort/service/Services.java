@@ -102,7 +102,7 @@ public interface Services {
     /**
      * Removes a service with its state, which the group otherwise keeps when all registrations are closed. Completes
      * exceptionally with {@link NotExecutedException} if there is no such service, or if a member still has a replica.
-     * An object that has failed but is still registered then creates the service again from its own state.
+     * Only a newly registered object creates the service again.
      */
     CompletableFuture<Void> remove(String name);
 

@@ -126,7 +126,8 @@ public interface StateMachine {
      * until the result is complete, but the node waits no longer than {@code leave.checkpoint.ms}. A crash or an
      * exclusion does not wait.
      *
-     * @return a future that completes when the member may leave. {@link #stop} must complete it too
+     * @return a future that completes when the member may leave; {@link #stop} must complete it too. If it fails, the
+     *     host logs why, and the member leaves
      */
     default CompletableFuture<?> prepareToLeave() {
         return CompletableFuture.completedFuture(null);

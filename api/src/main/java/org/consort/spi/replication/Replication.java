@@ -11,11 +11,11 @@ import org.consort.spi.MalformedException;
  * The data replication algorithm of one service at one member. It decides how calls are executed. Every member has one,
  * whether it replicates the service or not.
  *
- * <p><em>Log events</em> ({@link #ordered}, {@link #received}, {@link #changed}) come in the same order at all members.
- * Only they may change the state that {@link #save} writes. <em>Local events</em> ({@link #executed},
- * {@link #attempted}) occur only at members that have an object. If they matter to other members, the algorithm has to
- * {@linkplain ReplicationContext#send send a message}. All methods are called on the group's thread, so they must not
- * block. They must not read a clock or a random source.
+ * <p><em>Log events</em> ({@link #ordered}, {@link #confirmed}, {@link #received}, {@link #changed}) come in the same
+ * order at all members. Only they may change the state that {@link #save} writes. <em>Local events</em>
+ * ({@link #executed}, {@link #attempted}) occur only at members that have an object. If they matter to other members,
+ * the algorithm has to {@linkplain ReplicationContext#send send a message}. All methods are called on the group's
+ * thread, so they must not block. They must not read a clock or a random source.
  */
 public interface Replication {
 
@@ -24,6 +24,15 @@ public interface Replication {
      * may be called only from this method.
      */
     void ordered(ServiceCall call);
+
+    /**
+     * The replicas have agreed on the result of a call of {@link ReplicationContext#execute}. This precedes
+     * {@link #executed} at every member.
+     *
+     * @param call the index of the call
+     * @param voter a member whose object has computed that result
+     */
+    default void confirmed(long call, MemberId voter) {}
 
     /**
      * A replica's message was added to the log.

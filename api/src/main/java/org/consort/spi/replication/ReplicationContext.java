@@ -46,14 +46,17 @@ public interface ReplicationContext {
     void discardAttempt();
 
     /**
-     * Submits a message to the log. It is repeated until it is ordered, or until this member's object stops serving.
-     * Messages may be reordered.
+     * Submits a message to the log. It is repeated until it is ordered, and is ignored unless this member's object
+     * serves then. Messages may be reordered.
      *
      * @param message copied; {@link Replication#received} receives it
      */
     void send(ByteBuffer message);
 
-    /** Gives the caller the result, if the caller is at this member and has no answer yet. */
+    /**
+     * Gives the caller the result, if the caller is at this member and has no answer yet. The result waits until all
+     * earlier calls from this member have an answer, so the algorithm must answer every call or report it as lost.
+     */
     void answer(long call, ByteBuffer result);
 
     /** Reports to the caller, if it is at this member, that the result is lost. */

@@ -46,6 +46,10 @@ class ServiceCallsTest {
         @ReadOnly
         int get();
 
+        /** Differs between the replicas. */
+        @ReadOnly
+        int identity();
+
         /** Only the object marks this method as read-only. */
         byte[] echo(byte[] bytes);
     }
@@ -69,6 +73,11 @@ class ServiceCallsTest {
         @Override
         public int get() {
             return sum;
+        }
+
+        @Override
+        public int identity() {
+            return System.identityHashCode(this);
         }
 
         @Override
@@ -141,6 +150,22 @@ class ServiceCallsTest {
         services("c").watch(list -> read.complete(counter("c").get()));
 
         assertEquals(3, read.orTimeout(20, TimeUnit.SECONDS).join());
+    }
+
+    @Test
+    void a_read_only_call_that_goes_through_the_log_ejects_no_replica() {
+        for (String node : List.of("a", "b")) {
+            replicate(node, "active");
+            services(node).ready("counter").join();
+        }
+        consort.group("c").readPoint().join();
+        CompletableFuture<Integer> read = new CompletableFuture<>();
+
+        services("c").watch(list -> read.complete(counter("c").identity()));
+        read.orTimeout(20, TimeUnit.SECONDS).join();
+        counter("b").add(1);
+
+        assertEquals("0", services("b").statistics().get("services.failures"));
     }
 
     @Test

@@ -111,6 +111,13 @@ final class NotesClient {
         });
     }
 
+    /** Answers come in the order of the calls, so one call without an answer holds back all later answers. */
+    void checkAnswered() {
+        workload.checkedForAnswers++;
+        open.forEach((service, notes) ->
+                notes.forEach(note -> workload.wrong.add("Answers: " + service + " " + note + " never gets one")));
+    }
+
     private boolean isLive(String service, MemberId self) {
         ServiceInfo info = services.list().get(service);
         return registered.containsKey(service)

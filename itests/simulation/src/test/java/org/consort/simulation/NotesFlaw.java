@@ -3,6 +3,7 @@ package org.consort.simulation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import org.consort.MemberId;
@@ -73,6 +74,11 @@ enum NotesFlaw {
         }
 
         @Override
+        public void confirmed(long call, MemberId voter) {
+            replication.confirmed(call, voter);
+        }
+
+        @Override
         public void received(MemberId by, ByteReader message, long index) {
             replication.received(by, message, index);
         }
@@ -120,25 +126,46 @@ enum NotesFlaw {
         return this == FORGETS_QUEUED_CALLS ? withoutItems(snapshot) : snapshot;
     }
 
+    /** Drops the confirmed operations of each service. */
     private static byte[] withoutItems(byte[] snapshot) {
         ByteReader in = ByteReader.of(snapshot);
-        ByteWriter out = new ByteWriter().putInt(in.getInt());
+        ByteWriter out = new ByteWriter().putRaw(in.getRaw(Integer.BYTES + Long.BYTES));
+        out.putBytes(in.getBytes(snapshot.length));
         int services = in.getInt();
         out.putInt(services);
         for (int i = 0; i < services; i++) {
+            int start = in.position();
+            in.skip(3 * Long.BYTES);
+            skipChunks(in);
+            in.skip(3 * Long.BYTES);
+            if (in.getFlag()) {
+                in.skip(in.getInt());
+                skipChunks(in);
+            }
+            out.putRaw(Arrays.copyOfRange(snapshot, start, in.position()));
+            List<byte[][]> operations = in.getList(snapshot.length, each ->
+                    new byte[][] {each.getBytes(snapshot.length), each.getBytes(snapshot.length)});
+            out.putList(
+                    operations.stream().filter(each -> !isConfirmed(each[0])).toList(),
+                    (to, each) -> to.putBytes(each[0]).putBytes(each[1]));
             out.putBytes(in.getBytes(snapshot.length));
             in.check(in.getInt() == 0, "results of calls with an ID, which this workload does not make");
             out.putInt(0);
-            boolean current = in.getFlag();
-            out.putFlag(current);
-            if (current) {
-                out.putBytes(in.getBytes(snapshot.length)).putInt(0);
-                // Each operation has a header and a body.
-                for (int left = 2 * in.getInt(); left > 0; left--) {
-                    in.skip(in.getInt());
-                }
-            }
         }
         return out.putInt(in.getInt()).toBytes();
+    }
+
+    private static void skipChunks(ByteReader in) {
+        for (int left = in.getInt(); left > 0; left--) {
+            in.getInt();
+            in.skip(in.getInt());
+        }
+    }
+
+    private static boolean isConfirmed(byte[] operationHeader) {
+        ByteReader in = ByteReader.of(operationHeader);
+        in.skip(2 * Long.BYTES);
+        in.getList(1, ByteReader::getId);
+        return in.getFlag();
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +45,21 @@ class NotesTest {
     @Tag("full")
     void services_pass_fresh_seeds() {
         Seeds.fresh("notes", 10).forEach(seed -> pass(new NotesWorkload(seed, NotesFlaw.NONE), seed));
+    }
+
+    @FixedSeeds(40)
+    @Tag("full")
+    void every_call_gets_an_answer(Seeds.Chunk seeds) {
+        seeds.forEach(seed -> {
+            NotesWorkload notes = new NotesWorkload(seed, NotesFlaw.NONE);
+            Schedule longRun =
+                    ModelSchedules.quiet(seed, 11_000, 200_000).faults(ModelSchedules.faults(seed * 7, MILLIS, 0));
+
+            ModelSchedules.run(notes, longRun).orThrow("NotesTest, seed " + seed);
+
+            assertEquals(Optional.empty(), notes.violation(), "seed " + seed);
+            assertTrue(notes.checkedForAnswers > 0, "seed " + seed);
+        });
     }
 
     @Test

@@ -27,12 +27,17 @@ import org.consort.testkit.sim.SeededRandom;
 final class NotesWorkload extends WrappedFactory {
 
     private static final long GAP_NANOS = 8_000_000L;
+
+    /** Longer than the faults last, and than callers wait for a service without replicas. Most runs end earlier. */
+    private static final long ANSWER_NANOS = 8_000_000_000L;
+
     private static final int MOST = 200;
     private static final long TOKEN = Long.MIN_VALUE;
 
     final List<String> wrong = new ArrayList<>();
     int unread;
     int compared;
+    int checkedForAnswers;
     private final Map<String, CallsExactlyOnce> checks = new TreeMap<>();
     private final NotesFlaw flaw;
     private final SeededRandom random;
@@ -106,9 +111,12 @@ final class NotesWorkload extends WrappedFactory {
             } else if (acts++ < MOST) {
                 client.act();
                 context.callAfter(GAP_NANOS, TOKEN);
-            } else {
+            } else if (acts == MOST + 1) {
                 NotesClient.SERVICES.forEach(service ->
                         client.read(service, Optional.of(context.group().self())));
+                context.callAfter(ANSWER_NANOS, TOKEN);
+            } else {
+                client.checkAnswered();
             }
         }
 

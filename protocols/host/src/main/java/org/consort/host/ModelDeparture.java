@@ -36,16 +36,15 @@ final class ModelDeparture {
     private void prepare(MemberContext context, List<StateMachineLookup.Model> models) {
         Map<String, CompletableFuture<?>> prepared = new TreeMap<>();
         for (StateMachineLookup.Model model : models) {
-            try {
-                prepared.put(model.name(), model.machine().prepareToLeave());
-            } catch (RuntimeException e) {
-                // The node has to leave all the same, which is no worse than a crash.
-                LOG.error(
-                        "CONSORT-H129 group={} model={} failed to prepare for the leave",
+            // The node has to leave even after a failure, which is no worse than a crash.
+            prepared.put(model.name(), prepare(model.machine()).exceptionally(failure -> {
+                LOG.warn(
+                        "CONSORT-H129 group={} this node leaves although model '{}' has not finished its checkpoints",
                         context.name(),
                         model.name(),
-                        e);
-            }
+                        failure);
+                return null;
+            }));
         }
         CompletableFuture.allOf(prepared.values().toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, failure) -> over.complete(null));
@@ -64,6 +63,14 @@ final class ModelDeparture {
                 }
             });
             over.thenRun(limit::close);
+        }
+    }
+
+    private static CompletableFuture<?> prepare(StateMachine machine) {
+        try {
+            return machine.prepareToLeave();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
         }
     }
 }

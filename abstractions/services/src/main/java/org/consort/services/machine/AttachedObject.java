@@ -38,6 +38,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
     private final LocalReplica owner;
     private final RegisteredObject registered;
     private final ObjectExecutor executor;
+    private final GrowthMeter growth;
     private final Deque<Output> outputs = new ArrayDeque<>();
     private final List<Vote> unsentVotes = new ArrayList<>();
     private final Set<Consumer<Optional<ByteBuffer>>> reads = new LinkedHashSet<>();
@@ -49,8 +50,12 @@ final class AttachedObject implements ObjectExecutor.Listener {
     private boolean isVoting;
     private boolean isOver;
 
-    /** The calls of the attempt whose outcome is on its way to the log. */
-    private List<ServiceCall> attemptedCalls = List.of();
+    private boolean isAttempting;
+
+    /** The attempt whose outcome is on its way to the log. */
+    private Optional<SpeculativeResult> attempted = Optional.empty();
+
+    private final List<ByteBuffer> sentOutcomes = new ArrayList<>();
 
     /** The index of the last attempt whose outcome is in the log. */
     private long orderedAttempt;
@@ -63,10 +68,15 @@ final class AttachedObject implements ObjectExecutor.Listener {
         this.owner = owner;
         this.registered = registered;
         this.executor = new ObjectExecutor(registered, service.machine().context(), this);
+        this.growth = new GrowthMeter(service, executor);
     }
 
     ObjectExecutor executor() {
         return executor;
+    }
+
+    GrowthMeter growth() {
+        return growth;
     }
 
     boolean hasBegun() {
@@ -80,6 +90,12 @@ final class AttachedObject implements ObjectExecutor.Listener {
     /** Whether the object has applied all operations, and all its results are confirmed. */
     boolean isIdle() {
         return hasCaughtUp && pendingOperations == 0;
+    }
+
+    /** Whether other replicas have confirmed a call that this object has not executed yet. */
+    boolean isBehind() {
+        return pendingOperations > 0
+                && service.votes().confirmedIndex() > registered.executed().index();
     }
 
     /** Whether all results that the object has produced are confirmed. */
@@ -135,23 +151,41 @@ final class AttachedObject implements ObjectExecutor.Listener {
     }
 
     void attempt(List<ServiceCall> calls) {
+        isAttempting = true;
         executor.attempt(calls);
         service.machine().watch(registered);
     }
 
-    /** The outcome of an attempt of this member is in the log. Returns true if this object has made the attempt. */
-    boolean attemptOrdered(long index) {
-        if (attemptedCalls.isEmpty()) {
-            return false;
+    /** The algorithm sends a message, which may be the outcome of this object's attempt. */
+    void sent(ByteBuffer message) {
+        if (attempted.isPresent()) {
+            sentOutcomes.add(message);
         }
-        attemptedCalls = List.of();
-        orderedAttempt = index;
-        return true;
+    }
+
+    /**
+     * The outcome of an attempt of this member is in the log. It may be from before an update of the model's bundle,
+     * while this object is making an attempt of its own. The object is then loaded again.
+     *
+     * @param message the message that contains the outcome
+     * @return true if it is the outcome of this object's attempt
+     */
+    boolean attemptOrdered(ByteBuffer message, long index) {
+        boolean isOwn = sentOutcomes.contains(message);
+        sentOutcomes.clear();
+        if (isOwn) {
+            orderedAttempt = index;
+        } else if (isAttempting) {
+            owner.reload();
+        }
+        attempted = Optional.empty();
+        isAttempting = false;
+        return isOwn;
     }
 
     /** The log does not accept the outcome of the attempt. */
     void attemptRefused(Throwable cause) {
-        attemptFailed(attemptedCalls, cause);
+        attemptFailed(attempted.map(SpeculativeResult::calls).orElse(List.of()), cause);
     }
 
     /** Executes a read-only call. The result is empty if this object can't answer it. */
@@ -220,7 +254,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
 
     @Override
     public void attempted(SpeculativeResult attempt) {
-        attemptedCalls = attempt.calls();
+        attempted = Optional.of(attempt);
         outputs.add(new Output(() -> orderedAttempt > releasedAttempt, () -> releasedAttempt = orderedAttempt));
         owner.changeSaved(attempt.change());
         service.replication().attempted(attempt);

@@ -80,6 +80,10 @@ final class CheckpointOutput extends OutputStream {
         pieces.add(piece);
     }
 
+    long sizeBytes() {
+        return sizeBytes;
+    }
+
     /** Returns what was written, which is at least one piece. */
     SavedState finish() throws TooLarge {
         if (sizeBytes > limitBytes) {

@@ -108,13 +108,13 @@ final class CheckpointWriter {
             submit(EntryCodec.checkpointFailed(service.name(), service.generation(), "", 0));
             return false;
         }
-        int failures = service.failures().count();
-        boolean isDue = role != Role.SAVING && service.isCheckpointDue();
+        int failures = service.checkpoints().failures().count();
+        boolean isDue = role != Role.SAVING && service.checkpoints().isDue();
         if (!isDue || failures != knownFailures) {
             waitedTicks = 0;
             knownFailures = failures;
         }
-        List<MemberId> writers = isDue ? service.checkpointWriters() : List.of();
+        List<MemberId> writers = isDue ? service.checkpoints().writers() : List.of();
         int rank = writers.indexOf(service.self());
         if (rank < 0 || role == Role.READY && !object.hasBegun()) {
             return false;
@@ -127,7 +127,7 @@ final class CheckpointWriter {
         }
         waitedTicks = 0;
         isSaving = true;
-        object.save(service.checkpointLimitBytes(), wasTooLarge, this::saved);
+        object.save(service.checkpoints().limitBytes(), wasTooLarge, this::saved);
         return true;
     }
 

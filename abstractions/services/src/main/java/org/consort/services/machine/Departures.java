@@ -24,6 +24,8 @@ final class Departures {
     /** A node whose group is blocked for this long leaves without a checkpoint. An election takes less time. */
     private static final int BLOCKED_TICKS = 4;
 
+    private static final int NAMED_SERVICES = 10;
+
     private final ServicesStateMachine machine;
 
     /** The leaving members, and for each whether its leave blocks the group. Replicated state. */
@@ -65,7 +67,7 @@ final class Departures {
             if (service.descriptor().replaysCalls()) {
                 boolean isPaused = pause(service.serving());
                 if (isPaused || service.replicas().of(member).isPresent()) {
-                    service.requestCheckpointOfCalls();
+                    service.checkpoints().requestForCalls();
                 }
                 if (isRequested
                         && (isPaused || service.replicas().of(machine.self()).isPresent())) {
@@ -105,7 +107,7 @@ final class Departures {
         }
         List<VoterId> voters = machine.context().group().status().voters();
         if (blockedTicks >= BLOCKED_TICKS || !machine.isMember() || 2 * count(voters, true) < voters.size()) {
-            mayLeave.complete(true);
+            giveUp();
             return;
         } else if (isSubmitting) {
             return;
@@ -125,8 +127,29 @@ final class Departures {
         }
     }
 
+    /** The group can't order a checkpoint. The host logs the exception. */
+    private void giveUp() {
+        List<String> unsaved = machine.services().stream()
+                .filter(Departures::hasUnsavedResults)
+                .map(ReplicatedService::name)
+                .limit(NAMED_SERVICES)
+                .toList();
+        if (unsaved.isEmpty()) {
+            mayLeave.complete(true);
+        } else {
+            mayLeave.completeExceptionally(new IllegalStateException(
+                    "the group is blocked, so the last calls of the services " + unsaved + " are not in a checkpoint"));
+        }
+    }
+
+    private static boolean hasUnsavedResults(ReplicatedService service) {
+        return service.descriptor().replaysCalls()
+                && service.state().hasCallsBefore(service.votes().confirmedIndex() + 1);
+    }
+
     private boolean isAwaited(ReplicatedService service) {
-        return service.expectsCheckpointOfCallsBefore(pause(service.serving()) ? Long.MAX_VALUE : announcedIndex);
+        return service.state().hasCallsBefore(pause(service.serving()) ? Long.MAX_VALUE : announcedIndex)
+                && service.checkpoints().isPossible();
     }
 
     /** Counts the voters in the view, with or without those that are leaving. */

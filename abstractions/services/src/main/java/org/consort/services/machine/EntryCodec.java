@@ -38,6 +38,9 @@ final class EntryCodec {
     /** See {@link Departures}. */
     static final int LEAVE = 13;
 
+    /** See {@link GrowthMeter}. */
+    static final int SIZE = 14;
+
     /** Enough for the small fields of most entries. */
     private static final int HEADER_BYTES = 128;
 
@@ -127,6 +130,14 @@ final class EntryCodec {
     static ByteBuffer checkpointFailed(String service, long generation, String reason, long sizeBytes) {
         return entry(CHECKPOINT_FAILED, service, generation, 0)
                 .putText(Limits.shorten(reason))
+                .putLong(sizeBytes)
+                .buffer();
+    }
+
+    /** @param checkpoint the index of the last checkpoint before the measurement */
+    static ByteBuffer size(String service, long generation, long checkpoint, long sizeBytes) {
+        return entry(SIZE, service, generation, 0)
+                .putLong(checkpoint)
                 .putLong(sizeBytes)
                 .buffer();
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * How far an object has executed its service's calls, so that it can continue after a rejoin, recovery or update.
- * Confined to the object's executor, except for {@link #isAt}.
+ * Confined to the object's executor, except for {@link #isAt} and {@link #index}.
  */
 final class ExecutedCalls {
 

@@ -21,7 +21,6 @@ import org.consort.service.ServiceSpec;
 import org.consort.spi.Blocking;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
-import org.consort.spi.MalformedException;
 import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.Futures;
@@ -61,7 +60,8 @@ final class Invoker {
     /** The components of the last call, and for each method the selection that follows from them. */
     private Set<Integer> lastComponents = Set.of();
 
-    private boolean usesAllComponents;
+    private boolean usesAllComponents = true;
+    private @Nullable ServiceMethod calledMethod;
     private final Map<String, List<Components>> selections = new HashMap<>();
 
     Invoker(
@@ -77,7 +77,6 @@ final class Invoker {
         this.isStateful = !spec.stateless();
         this.encoding = encoding;
         this.ownComponents = ownComponents;
-        this.usesAllComponents = ownComponents.isEmpty();
         this.byThread = byThread;
         this.methods = List.copyOf(new ServiceInterface(spec.type()).methods());
         for (ServiceMethod method : methods) {
@@ -125,10 +124,14 @@ final class Invoker {
     Result execute(ServiceOperation call) {
         if (call.components() != lastComponents) {
             lastComponents = call.components();
-            usesAllComponents = lastComponents.containsAll(ownComponents);
+            usesAllComponents = !(encoding instanceof PlainEncoding) || lastComponents.containsAll(ownComponents);
             selections.clear();
         }
-        return invoke(call.asCall().request(), this::selection);
+        calledMethod = null;
+        Result result = invoke(call.asCall().request(), this::selection);
+        // A read-only call changes nothing, so its result may differ, as it may without the log.
+        boolean isRead = calledMethod != null && OfferedMethods.isReadOnlyEverywhere(calledMethod, lastComponents);
+        return isRead ? new Result(result.bytes(), 0) : result;
     }
 
     /** The parts of the arguments and of the result that all replicas know; empty if they know all parts. */
@@ -136,7 +139,7 @@ final class Invoker {
         return usesAllComponents
                 ? Optional.empty()
                 : Optional.of(selections.computeIfAbsent(
-                        method.signature(), signature -> OfferedMethods.select(method, lastComponents::contains)));
+                        method.signature(), signature -> OfferedMethods.select(method, lastComponents)));
     }
 
     private Result invoke(ByteBuffer request, Function<ServiceMethod, Optional<List<Components>>> selector) {
@@ -155,8 +158,9 @@ final class Invoker {
             }
             chain.addAll(in.getList(CHAIN_LIMIT, ByteReader::getText));
             arguments = arguments(method, ByteBuffer.wrap(in.getRaw(in.remaining())), selector.apply(method));
-        } catch (MalformedException | IllegalArgumentException e) {
-            return result(ResultCodec.refused("the service can't decode the request: " + e.getMessage()));
+        } catch (RuntimeException e) {
+            // Decoding also runs the constructors of records, and their hashCode methods.
+            return result(ResultCodec.refused("the service can't decode the request: " + ResultCodec.message(e)));
         }
         chain.add(service);
         return call(method, arguments, new RunningCall(method, chain), value -> {
@@ -184,8 +188,8 @@ final class Invoker {
                     value -> new Result(
                             ResultCodec.value(method, out -> JsonMethods.writeResult(method, value, out)),
                             hash(method, value, selector.apply(method))));
-        } catch (IllegalArgumentException e) {
-            return result(ResultCodec.invalid(String.valueOf(e.getMessage())));
+        } catch (RuntimeException e) {
+            return result(ResultCodec.invalid(ResultCodec.message(e)));
         }
     }
 
@@ -237,6 +241,7 @@ final class Invoker {
             Function<@Nullable Object, Result> encode) {
         @Nullable RunningCall outer = byThread.put(Thread.currentThread(), call);
         running = Optional.of(call);
+        calledMethod = method;
         if (isActive) {
             active.put(Thread.currentThread(), service);
         }

@@ -43,8 +43,11 @@ final class Limits {
 
     /** Shortens the reason for a failure, so that it fits into an entry. */
     static String shorten(String reason) {
-        String text = reason.length() > REASON_CHARS ? reason.substring(0, REASON_CHARS) + " ..." : reason;
-        // This replaces unpaired surrogates, which an entry can't contain.
+        return wellFormed(reason.length() > REASON_CHARS ? reason.substring(0, REASON_CHARS) + " ..." : reason);
+    }
+
+    /** Replaces unpaired surrogates, which an entry can't contain. */
+    static String wellFormed(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 }

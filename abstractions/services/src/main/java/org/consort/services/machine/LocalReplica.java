@@ -19,6 +19,7 @@ import org.consort.spi.replication.StateChange;
  */
 final class LocalReplica {
 
+    private static final int FIRST_RETRY_TICKS = 2;
     private static final int MAX_RETRY_TICKS = 600;
 
     /** After serving for this long, an object's earlier failures no longer count. */
@@ -37,8 +38,11 @@ final class LocalReplica {
     /** Present from the moment at which the object stops until this member has no role any more. */
     private Optional<Retirement> retirement = Optional.empty();
 
-    /** The checkpoint after which a replay has differed. Another replay from there would differ too. */
-    private OptionalLong differingReplay = OptionalLong.empty();
+    /** The checkpoint from which the object has last failed to start; empty if it has failed while it served. */
+    private OptionalLong failedStart = OptionalLong.empty();
+
+    /** Whether that start has failed because its replay differed. Another replay from there would differ too. */
+    private boolean hasReplayDiffered;
 
     private boolean isReplaying;
     private boolean acceptsReplay;
@@ -84,6 +88,8 @@ final class LocalReplica {
     void tick() {
         retryTicks = Math.max(0, retryTicks - 1);
         writer.ifPresent(CheckpointWriter::tick);
+        attached.filter(current -> isServing)
+                .ifPresent(current -> current.growth().tick());
         reconcile();
     }
 
@@ -111,6 +117,11 @@ final class LocalReplica {
         if (machine.isMember()) {
             role.ifPresentOrElse(this::follow, () -> register(registered));
         }
+        if (service().stream()
+                .flatMap(service -> service.serving().stream())
+                .anyMatch(member -> !member.equals(machine.self()))) {
+            registered.ifPresent(RegisteredObject::servedElsewhere);
+        }
         conditions.showReplica(registered, isServing);
         conditions.showSaving(writer.map(CheckpointWriter::savingSeconds).orElse(0));
         if (service().filter(conditions::showState).isPresent()) {
@@ -127,7 +138,10 @@ final class LocalReplica {
         if (registered.filter(each -> each.failure().isPresent()).isEmpty()) {
             failures = 0;
             retryTicks = 0;
-            differingReplay = OptionalLong.empty();
+            hasReplayDiffered = false;
+        }
+        if (isNeededNow()) {
+            retryTicks = Math.min(retryTicks, FIRST_RETRY_TICKS);
         }
         if (registered.isEmpty()) {
             acceptsReplay = false;
@@ -140,12 +154,25 @@ final class LocalReplica {
         }
     }
 
-    private boolean wouldDifferAgain() {
+    /** Whether no replica serves, and the object has not yet failed to start from the present checkpoint. */
+    private boolean isNeededNow() {
         return service()
-                .filter(service -> !service.replicas().has(Role.READY)
-                        && differingReplay.equals(
-                                OptionalLong.of(service.state().checkpoint().through())))
+                .filter(service -> !service.replicas().has(Role.READY) && !failedStart.equals(checkpointIndex()))
                 .isPresent();
+    }
+
+    private OptionalLong checkpointIndex() {
+        return service().stream()
+                .mapToLong(service -> service.state().checkpoint().through())
+                .findAny();
+    }
+
+    private boolean wouldDifferAgain() {
+        return hasReplayDiffered
+                && failedStart.equals(checkpointIndex())
+                && service()
+                        .filter(service -> !service.replicas().has(Role.READY))
+                        .isPresent();
     }
 
     private ReplicaRequest request(RegisteredObject registered) {
@@ -168,6 +195,13 @@ final class LocalReplica {
             return;
         }
         RegisteredObject registered = object.orElseThrow();
+        if (registered.isStateUnknown() && !service.state().hasCheckpoint()) {
+            failed(
+                    "provide the initial state",
+                    new IllegalStateException(
+                            "the service was removed after the object had failed: register a new object"));
+            return;
+        }
         AttachedObject current = attached.orElseGet(() -> new AttachedObject(service, this, registered));
         attached = Optional.of(current);
         if (!current.hasBegun() && !role.awaitsCheckpoint()) {
@@ -214,6 +248,7 @@ final class LocalReplica {
         if (registered.executed().index() < service.state().forkIndex()) {
             registered.diverged().set(true);
         }
+        registered.markLoaded();
         current.begin(acceptsReplay);
     }
 
@@ -224,11 +259,10 @@ final class LocalReplica {
         servingSinceNanos = machine.context().nanoTime();
         conditions.clearReplay();
         if (service.descriptor().replaysCalls()) {
-            registered.onClose(
-                    () -> current.executor().saveAtClose(service.publishedCheckpoint(), service.publishedLimitBytes()));
+            registered.onClose(() -> service.checkpoints().saveAtClose(current.executor()));
         }
         if (registered.methods().hasReadOnly()) {
-            machine.reads().listen();
+            machine.router().reads().listen();
         }
         // The node has to be ready by the time that the user learns of it.
         registered.clearFailure();
@@ -242,7 +276,8 @@ final class LocalReplica {
             Role role = role().map(Replica::role).orElse(Role.SAVING);
             boolean mayWrite = retirement.isEmpty()
                     || role == Role.SAVING && attached.get().isConfirmed();
-            if (mayWrite && writer.get().advance(attached.get(), role)) {
+            boolean waits = mayWrite && writer.get().advance(attached.get(), role);
+            if (waits || isServing && attached.get().growth().isWaiting()) {
                 machine.tickLater(this);
             }
         }
@@ -312,11 +347,23 @@ final class LocalReplica {
         boolean isReplay = differs && isReplaying;
         String reason = differs ? whyDiffers(cause, isReplay) : "the object can't " + what + ": " + cause;
         retirement = Optional.of(new Retirement(differs ? Cause.DIFFERS : Cause.FAILED, reason));
-        differingReplay = isReplay
-                ? OptionalLong.of(service().orElseThrow().state().checkpoint().through())
-                : OptionalLong.empty();
+        hasReplayDiffered = isReplay;
         fail(reason, cause);
         reconcile();
+    }
+
+    /**
+     * Reports a call that has run for too long. The object is given up if other replicas have finished that call.
+     *
+     * @param why empty if there is no such call
+     */
+    void stalled(String why) {
+        conditions.showStall(why);
+        if (!why.isEmpty()
+                && isServing
+                && attached.filter(AttachedObject::isBehind).isPresent()) {
+            failed("keep up with the other replicas", new IllegalStateException(why));
+        }
     }
 
     /** The group does not accept the object as a replica. */
@@ -325,6 +372,7 @@ final class LocalReplica {
     }
 
     private void fail(String reason, Throwable cause) {
+        failedStart = isServing ? OptionalLong.empty() : checkpointIndex();
         boolean wasStable = isServing && machine.context().nanoTime() - servingSinceNanos > STABLE_NANOS;
         failures = wasStable ? 1 : Math.min(failures + 1, Short.SIZE);
         retryTicks = Math.min(1 << failures, MAX_RETRY_TICKS);
@@ -345,7 +393,7 @@ final class LocalReplica {
         return isReplay
                 ? "the replay of the calls since the last checkpoint differs: " + mismatch.getMessage()
                         + ". Start the release that executed these calls, and then update it. To give up their results"
-                        + " instead, call Services.acceptReplay or run 'consort:service accept-replay " + name
+                        + " instead, call Services.acceptReplay or run 'consort:service accept " + name
                         + " --force' on this node"
                 : "the replica was ejected, because " + mismatch.getMessage()
                         + ". Check that the object is deterministic, and that all replicas apply the same rules";
@@ -356,7 +404,7 @@ final class LocalReplica {
         if (object.isPresent() || !wouldDifferAgain()) {
             return false;
         }
-        differingReplay = OptionalLong.empty();
+        hasReplayDiffered = false;
         retryTicks = 0;
         acceptsReplay = true;
         machine.registered(name).ifPresent(RegisteredObject::expectLive);

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.consort.service.Incremental;
 import org.consort.service.Replicated;
 import org.consort.service.Services;
@@ -177,7 +178,7 @@ final class ObjectExecutor {
                 ServiceCall call = calls.get(results.size());
                 try {
                     results.add(registered.invoker().invoke(call.request()));
-                } catch (Error e) {
+                } catch (RuntimeException | Error e) {
                     abortAttempt(List.of(call), e);
                     return;
                 }
@@ -220,7 +221,7 @@ final class ObjectExecutor {
             try {
                 ByteBuffer result = registered.invoker().invoke(ByteBuffer.wrap(request));
                 report(() -> then.accept(result));
-            } catch (Error e) {
+            } catch (RuntimeException | Error e) {
                 // Without a result, the call would go through the log, and might fail all other replicas too.
                 report(() -> then.accept(ResultCodec.thrown(e)));
                 throw e;
@@ -237,6 +238,20 @@ final class ObjectExecutor {
         post("save the state", () -> {
             Saved saved = save(limitBytes, mayBeTooLarge);
             report(() -> then.accept(saved));
+        });
+    }
+
+    /** Reports the size of the state after all steps that were posted before; 0 if the object can't save it. */
+    void measure(LongConsumer then) {
+        post("save the state", () -> {
+            CheckpointOutput out = new CheckpointOutput(Long.MAX_VALUE, false);
+            try {
+                saveTo(out);
+                report(() -> then.accept(out.sizeBytes()));
+            } catch (IOException | RuntimeException | Error e) {
+                // The next checkpoint reports the failure.
+                report(() -> then.accept(0));
+            }
         });
     }
 

@@ -30,7 +30,8 @@ import org.consort.spi.service.ServiceMethod;
  * {@link Components} that all replicas know.
  *
  * @param byName the methods by their {@link MethodName signatures and aliases}
- * @param components the IDs of all parts of the arguments and results
+ * @param components the IDs of all parts of the arguments and results. There are also IDs for each signature, and for
+ *     each method that is read-only
  */
 record OfferedMethods(Map<String, Method> byName, Set<Integer> components) {
 
@@ -57,7 +58,13 @@ record OfferedMethods(Map<String, Method> byName, Set<Integer> components) {
                 typed = new Method(
                         types(method).stream().map(plain::outline).toList().hashCode(), isReadOnly);
                 structure = PlainEncoding.fingerprint(method.parameterTypes());
-                select(method, id -> collect(components, id, method));
+                for (String root : List.of(method.signature(), MethodName.shortName(method))) {
+                    select(method, root, id -> collect(components, id, method));
+                }
+            }
+            components.add(method.signature().hashCode());
+            if (isReadOnly) {
+                MethodName.of(method, encoding).keys().forEach(key -> components.add(readOnlyId(key)));
             }
             for (String key : MethodName.of(method, encoding).keys()) {
                 byName.put(key, typed);
@@ -101,11 +108,31 @@ record OfferedMethods(Map<String, Method> byName, Set<Integer> components) {
         return types;
     }
 
-    /** The selected parts of each argument, followed by the selected parts of the result. */
-    static List<Components> select(ServiceMethod method, IntPredicate isSelected) {
+    /**
+     * The parts of each argument, followed by the parts of the result, that are among these IDs. Only a method whose
+     * signature some replica lacks is found by its alias, which it may share with overloads.
+     */
+    static List<Components> select(ServiceMethod method, Set<Integer> common) {
+        return select(method, root(method, common), common::contains);
+    }
+
+    /** Whether the method is read-only at all replicas that have these IDs in common. */
+    static boolean isReadOnlyEverywhere(ServiceMethod method, Set<Integer> common) {
+        return common.contains(readOnlyId(root(method, common)));
+    }
+
+    private static String root(ServiceMethod method, Set<Integer> common) {
+        return common.contains(method.signature().hashCode()) ? method.signature() : MethodName.shortName(method);
+    }
+
+    private static int readOnlyId(String method) {
+        return (method + " is read-only").hashCode();
+    }
+
+    private static List<Components> select(ServiceMethod method, String root, IntPredicate isSelected) {
         List<Components> selected = new ArrayList<>();
         for (Type type : types(method)) {
-            selected.add(Components.of(MethodName.shortName(method) + ":" + selected.size(), type, isSelected));
+            selected.add(Components.of(root + ":" + selected.size(), type, isSelected));
         }
         return selected;
     }

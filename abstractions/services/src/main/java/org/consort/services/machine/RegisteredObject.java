@@ -38,6 +38,8 @@ final class RegisteredObject {
     private final OfferedMethods methods;
     private volatile Optional<RegisteredObject> replacement = Optional.empty();
     private volatile Optional<Failure> failure = Optional.empty();
+    private volatile boolean hasLoaded;
+    private final CompletableFuture<Boolean> servedElsewhere = new CompletableFuture<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile Supplier<Optional<ObjectExecutor.Saved>> saveAtClose = Optional::empty;
     private volatile Optional<ObjectExecutor.Saved> lastSave = Optional.empty();
@@ -180,13 +182,28 @@ final class RegisteredObject {
         live.complete(info);
     }
 
-    /** Whether calls wait for the object. Later ones must not overtake them. */
+    /** Another member's object serves, so calls need not wait for this object. */
+    void servedElsewhere() {
+        servedElsewhere.complete(true);
+    }
+
+    /** Whether a call has to wait for the object, or for the earlier calls that have waited for it. */
     boolean isAwaited() {
-        return calls.size() > 0;
+        return calls.size() > 0 || !live.isDone() && !servedElsewhere.isDone();
+    }
+
+    /** The object no longer has its own initial state. */
+    void markLoaded() {
+        hasLoaded = true;
+    }
+
+    /** Whether the object has failed halfway through a change of its state. */
+    boolean isStateUnknown() {
+        return hasLoaded && isStateful() && failure.isPresent();
     }
 
     /**
-     * Submits a call when the object serves, or when it is certain that it won't.
+     * Submits a call when this object or another object serves, or when it is certain that it won't.
      *
      * @param stopped completes when this member no longer takes part in the group
      * @return false if too many calls wait
@@ -195,7 +212,10 @@ final class RegisteredObject {
         if (calls.size() >= AWAITING_CALLS) {
             return false;
         }
-        calls.post(call, next -> CompletableFuture.anyOf(live, stopped).whenComplete((info, failure) -> next.run()));
+        calls.post(
+                call,
+                next -> CompletableFuture.anyOf(live, servedElsewhere, stopped)
+                        .whenComplete((info, failure) -> next.run()));
         return true;
     }
 

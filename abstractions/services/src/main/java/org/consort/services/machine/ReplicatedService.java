@@ -2,15 +2,11 @@ package org.consort.services.machine;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Delivery;
 import org.consort.MemberId;
-import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.service.ServiceInfo;
@@ -19,6 +15,8 @@ import org.consort.services.machine.EntryCodec.Refusal;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationContext;
 import org.consort.spi.replication.ServiceCall;
@@ -41,33 +39,26 @@ final class ReplicatedService implements ReplicationContext {
     private final Replicas replicas = new Replicas();
     private final ServiceState state;
     private final ResultVotes votes = new ResultVotes();
-    private final CheckpointFailures failures = new CheckpointFailures();
+    private final Checkpoints checkpoints;
     private final Replication replication;
     private CallIds ids;
     private final AtomicLong calls = new AtomicLong();
-
-    /** A checkpoint is due until there is a checkpoint through this index. */
-    private long requestedIndex;
 
     // Derived from the replicas, so that a call need not compute it.
     private List<MemberId> serving = List.of();
     private List<OfferedMethods> methods = List.of();
     private Set<Integer> components = Set.of();
-    private boolean isCheckpointAwaited;
 
     // Local to this member.
-    private final NavigableMap<Long, PendingCall> callers = new TreeMap<>();
-    private final NavigableMap<Long, PendingCall> checkpointCallers = new TreeMap<>();
+    private final WaitingCallers callers;
     private final AtomicLong mismatches = new AtomicLong();
     private Optional<String> refusal = Optional.empty();
+    private ByteBuffer currentMessage = StateMachine.NOTHING;
     private List<MemberId> reportedMembers = List.of();
-    private long chargedBytes;
 
     // For other threads.
     private volatile ServiceInfo publishedInfo;
     private volatile Optional<Replica> publishedReader = Optional.empty();
-    private volatile long publishedCheckpoint;
-    private volatile long publishedLimitBytes;
 
     /** @param generation the index at which the service is founded */
     ReplicatedService(ServicesStateMachine machine, ServiceDescriptor descriptor, long generation, ServiceState state) {
@@ -75,7 +66,9 @@ final class ReplicatedService implements ReplicationContext {
         this.descriptor = descriptor;
         this.generation = generation;
         this.state = state;
-        this.ids = new CallIds(machine::resultUnknown);
+        this.callers = new WaitingCallers(machine.router());
+        this.checkpoints = new Checkpoints(this);
+        this.ids = new CallIds(machine.router()::resultUnknown);
         this.replication = machine.algorithm(descriptor.algorithm()).create(this);
         this.publishedInfo = descriptor.info(generation, List.of());
     }
@@ -114,8 +107,8 @@ final class ReplicatedService implements ReplicationContext {
         return votes;
     }
 
-    CheckpointFailures failures() {
-        return failures;
+    Checkpoints checkpoints() {
+        return checkpoints;
     }
 
     Replication replication() {
@@ -126,7 +119,7 @@ final class ReplicatedService implements ReplicationContext {
         return ids;
     }
 
-    private LocalReplica local() {
+    LocalReplica local() {
         return machine.localReplica(name());
     }
 
@@ -142,10 +135,10 @@ final class ReplicatedService implements ReplicationContext {
 
     /** Writes the replicated state, except for the {@link ServiceState} and what the constructor needs. */
     void save(ByteWriter out) {
-        out.putLong(calls.get()).putLong(requestedIndex);
+        out.putLong(calls.get());
         out.putList(replicas.all(), (to, replica) -> replica.writeTo(to));
         votes.save(out);
-        failures.save(out);
+        checkpoints.save(out);
         ids.write(out);
         replication.save(out);
     }
@@ -153,10 +146,9 @@ final class ReplicatedService implements ReplicationContext {
     /** Reads what {@link #save} wrote. Called before any other method, on any thread. */
     void restore(ByteReader in) {
         calls.set(in.getLong());
-        requestedIndex = in.getLong();
         in.getList(Limits.REPLICAS, Replica::read).forEach(replicas::put);
         votes.restore(in, state.operations());
-        failures.restore(in);
+        checkpoints.restore(in);
         ids.read(in);
         replication.restore(in);
     }
@@ -189,13 +181,17 @@ final class ReplicatedService implements ReplicationContext {
         return Optional.empty();
     }
 
-    private Refusal whyNotServing() {
+    Refusal whyNotServing() {
         return replicas.has(Role.LOADING)
                 ? busy("its object is loading the state").orElseThrow()
-                : new Refusal(Outcome.Reason.NO_SUCH_TARGET, "no member has an object of service '" + name() + "' now");
+                : new Refusal(
+                        Outcome.Reason.NO_SUCH_TARGET,
+                        "no member has an object of service '" + name()
+                                + "' now; if an object has failed, the status of its node says why");
     }
 
     private Optional<Refusal> checkCapacity(ServiceCall call) {
+        CheckpointFailures failures = checkpoints.failures();
         MethodName method = MethodName.of(call.request());
         Optional<Refusal> unknown = OfferedMethods.admit(name(), method, methods);
         if (unknown.isPresent() && descriptor.isActive()) {
@@ -223,7 +219,7 @@ final class ReplicatedService implements ReplicationContext {
 
     /** A caller at this member waits for the result of the call with this index. */
     void await(long call, PendingCall caller) {
-        callers.put(call, caller);
+        callers.add(call, caller);
     }
 
     boolean isAwaited() {
@@ -237,7 +233,7 @@ final class ReplicatedService implements ReplicationContext {
     void repeat(CallIds.Call first, PendingCall caller) {
         byte[] result = first.result;
         if (result != null) {
-            machine.answer(caller, result);
+            machine.router().answer(caller, result);
         } else {
             if (first.waiting.isEmpty()) {
                 machine.limitWait(() -> ids.giveUp(first));
@@ -264,7 +260,7 @@ final class ReplicatedService implements ReplicationContext {
         ids.byIndex(index).filter(call -> call.result == null).ifPresent(call -> {
             byte[] copy = ServiceOperation.copy(result);
             ids.keep(call, copy);
-            call.waiting.forEach(caller -> machine.answer(caller, copy));
+            call.waiting.forEach(caller -> machine.router().answer(caller, copy));
             call.waiting.clear();
             if (call.isWanted && isOwn) {
                 publish(index, copy);
@@ -292,7 +288,7 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     private void countVotes(List<MemberId> voters) {
-        if (votes.count(voters)) {
+        if (votes.count(voters, replication::confirmed)) {
             if (!descriptor.stateful()) {
                 state.commit(votes.confirmedIndex(), List.of());
             }
@@ -310,10 +306,13 @@ final class ReplicatedService implements ReplicationContext {
             return;
         }
         long checkpointed = state.checkpoint().through();
+        currentMessage = message.copy().getRestView();
         try {
             replication.received(by, message, index);
         } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
+        } finally {
+            currentMessage = StateMachine.NOTHING;
         }
         if (state.checkpoint().through() != checkpointed) {
             settle();
@@ -363,17 +362,16 @@ final class ReplicatedService implements ReplicationContext {
         if (loaded.isEmpty()) {
             return;
         } else if (acceptsReplay) {
-            // This object has another state than the log defines. It must be the only one, until it has saved that
-            // state.
+            // This object has another state than the log defines. No other object may serve until that state is saved.
             boolean isAlone = serving.isEmpty();
             replicas.removeIf(replica -> isAlone || replica.member().equals(member));
             if (!isAlone) {
                 return;
             }
-            requestedIndex = index;
+            checkpoints.request();
             state.fork(index);
         }
-        failures.retry();
+        checkpoints.failures().retry();
         replicas.put(loaded.get().withRole(Role.READY, index));
     }
 
@@ -385,7 +383,11 @@ final class ReplicatedService implements ReplicationContext {
         }
         replicas.removeIf(replica -> replica.member().equals(member));
         state.abandonIncoming(member::equals);
-        failures.retry();
+        checkpoints.failures().retry();
+        if (!replicas.has(Role.READY) && !callers.isEmpty()) {
+            // In an update, the next object answers these callers.
+            machine.limitWait(this::failCallersIfAbandoned);
+        }
         switch (why.cause()) {
             case WITHDRAWN -> {}
             case SAVING -> replicas.put(retired.get().withRole(Role.SAVING, index));
@@ -417,14 +419,18 @@ final class ReplicatedService implements ReplicationContext {
             ids.remove(call);
         }
         if (!discarded.isEmpty()) {
-            // Their objects may have executed these calls.
-            replicas.removeIf(replica -> replica.is(Role.LOADING));
+            // The objects that are loading or saving may have executed these calls.
+            replicas.removeIf(replica -> true);
         }
     }
 
     void viewChanged() {
         replicas.removeIf(replica -> !machine.present().contains(replica.member()));
         settle();
+        failCallersIfAbandoned();
+    }
+
+    private void failCallersIfAbandoned() {
         if (replicas.isEmpty()) {
             lostAll("all members that had an object of service '" + name() + "' are gone");
         }
@@ -438,21 +444,18 @@ final class ReplicatedService implements ReplicationContext {
         methods = replicas.methods();
         Set<Integer> common = OfferedMethods.commonComponents(methods);
         components = common.equals(components) ? components : common;
-        state.abandonIncoming(writer -> replicas.of(writer).isEmpty());
         countVotes(serving);
-        releaseLoadingReplicas();
+        checkpoints.settle();
         publish(ready);
         local().reconcile();
         if (!serving.equals(before) || !machine.present().equals(reportedMembers)) {
             reportedMembers = machine.present();
             replication.changed(serving, reportedMembers, machine.index());
         }
-        answerCheckpointCallers();
         machine.departures().check();
     }
 
     private void publish(List<Replica> ready) {
-        charge();
         // Nodes without a replica spread their reads over the replicas.
         publishedReader = ready.stream()
                 .filter(replica -> replica.member().equals(self()))
@@ -461,8 +464,6 @@ final class ReplicatedService implements ReplicationContext {
                         ? Optional.empty()
                         : Optional.of(ready.get(Math.floorMod(self().name().hashCode(), ready.size()))))
                 .filter(replica -> replica.methods().hasReadOnly());
-        publishedCheckpoint = state.checkpoint().through();
-        publishedLimitBytes = checkpointLimitBytes();
         ServiceInfo now = descriptor.info(generation, replicas.info());
         if (!now.equals(publishedInfo)) {
             publishedInfo = now;
@@ -474,147 +475,7 @@ final class ReplicatedService implements ReplicationContext {
     void end(String why) {
         lostAll(why);
         ids.giveUpAll();
-        checkpointCallers.values().forEach(caller -> machine.fail(caller, new OutcomeUnknownException(why)));
-        checkpointCallers.clear();
-    }
-
-    /** Returns this service's part of the memory budget. */
-    void releaseMemory() {
-        machine.memory().charge(-chargedBytes);
-        chargedBytes = 0;
-    }
-
-    // ---- checkpoints
-
-    /** Lets the objects load the state that have their checkpoint, or can't expect one. */
-    private void releaseLoadingReplicas() {
-        for (Replica replica : replicas.with(Role.LOADING)) {
-            if (state.hasCheckpoint() && (state.checkpoint().through() >= replica.since() || !canCheckpoint())) {
-                replicas.put(replica.withRole(Role.LOADING, replica.since()));
-            }
-        }
-        isCheckpointAwaited = replicas.all().stream().anyMatch(Replica::awaitsCheckpoint);
-    }
-
-    /** Whether some replica has a checkpoint to write, or has not yet failed to save its state. */
-    private boolean canCheckpoint() {
-        return replicas.has(Role.SAVING) || failures.count() < serving.size();
-    }
-
-    boolean expectsCheckpointOfCallsBefore(long index) {
-        return state.hasCallsBefore(index) && canCheckpoint();
-    }
-
-    /** Makes a checkpoint due, unless the last checkpoint includes all calls. */
-    void requestCheckpointOfCalls() {
-        if (state.hasCallsBefore(Long.MAX_VALUE)) {
-            requestedIndex = machine.index();
-        }
-        local().advanceCheckpoint();
-    }
-
-    /** A user has asked for a checkpoint. */
-    void requestCheckpoint(Optional<PendingCall> caller) {
-        if (!descriptor.stateful()) {
-            caller.ifPresent(waiting -> machine.answer(waiting, new byte[0]));
-            return;
-        } else if (!serving.isEmpty()) {
-            requestedIndex = machine.index();
-            failures.renew();
-        }
-        caller.ifPresent(waiting -> checkpointCallers.put(machine.index(), waiting));
-        settle();
-    }
-
-    private void answerCheckpointCallers() {
-        Map<Long, PendingCall> satisfied =
-                checkpointCallers.headMap(state.checkpoint().through(), true);
-        satisfied.values().forEach(caller -> machine.answer(caller, new byte[0]));
-        satisfied.clear();
-        if (!checkpointCallers.isEmpty() && failures.count() >= serving.size()) {
-            Refusal why = serving.isEmpty()
-                    ? whyNotServing()
-                    : new Refusal(
-                            Outcome.Reason.REFUSED,
-                            "service '" + name() + "': " + ServiceConditions.whyNoCheckpoint(failures.reason()));
-            checkpointCallers
-                    .values()
-                    .forEach(caller -> machine.fail(caller, new NotExecutedException(why.reason(), why.detail())));
-            checkpointCallers.clear();
-        }
-    }
-
-    /** Whether a serving replica, or the founder of the service, should save its state now. */
-    boolean isCheckpointDue() {
-        boolean isWanted = isCheckpointAwaited
-                || requestedIndex > state.checkpoint().through()
-                || !failures.reason().isEmpty()
-                || state.isCheckpointDue(budgetBytes());
-        return isWanted && descriptor.stateful() && state.incoming().isEmpty() && !replicas.has(Role.SAVING);
-    }
-
-    /** The members that may write the next checkpoint, in the order in which they try. */
-    List<MemberId> checkpointWriters() {
-        if (!state.hasCheckpoint()) {
-            return replicas.with(Role.LOADING).stream()
-                    .limit(1)
-                    .map(Replica::member)
-                    .toList();
-        }
-        return serving;
-    }
-
-    void chunk(MemberId writer, CheckpointChunk chunk) {
-        Optional<Role> role = replicas.of(writer).map(Replica::role);
-        boolean isValid = role.isPresent()
-                && descriptor.stateful()
-                && (role.get() != Role.LOADING || !state.hasCheckpoint())
-                && chunk.through() < machine.index()
-                && votes.isConfirmedThrough(chunk.through());
-        if (isValid && state.receive(writer, chunk, role.get() == Role.SAVING)) {
-            machine.counters().checkpoints.increment();
-            failures.clear();
-            settle();
-        } else {
-            local().reconcile();
-        }
-    }
-
-    void checkpointFailed(MemberId writer, String reason, long sizeBytes) {
-        state.abandonIncoming(writer::equals);
-        if (!reason.isEmpty()) {
-            failures.add(reason);
-        }
-        if (sizeBytes > 0) {
-            state.measured(sizeBytes, state.operationCount());
-        }
-        settle();
-    }
-
-    /** How large the state may become. */
-    long budgetBytes() {
-        return machine.memory().limitBytes(chargedBytes);
-    }
-
-    /** A state that has not grown can be saved even if other data has filled the budget meanwhile. */
-    long checkpointLimitBytes() {
-        return Math.max(budgetBytes(), state.checkpoint().sizeBytes() + Limits.CHUNK_BYTES);
-    }
-
-    /** The index of the last checkpoint. Any thread. */
-    long publishedCheckpoint() {
-        return publishedCheckpoint;
-    }
-
-    /** A recent {@link #checkpointLimitBytes}. Any thread. */
-    long publishedLimitBytes() {
-        return publishedLimitBytes;
-    }
-
-    private void charge() {
-        long now = state.chargedBytes();
-        machine.memory().charge(now - chargedBytes);
-        chargedBytes = now;
+        checkpoints.failCallers(new OutcomeUnknownException(why));
     }
 
     // ---- requests of the algorithm
@@ -640,15 +501,17 @@ final class ReplicatedService implements ReplicationContext {
 
     @Override
     public void apply(StateChange change, long index, boolean own) {
+        boolean isApplied = own
+                && local().attached()
+                        .filter(each -> each.attemptOrdered(currentMessage, index))
+                        .isPresent();
         Optional<AttachedObject> object = local().attached();
-        boolean isApplied =
-                own && object.filter(each -> each.attemptOrdered(index)).isPresent();
         if (change.whole() || change.bytes().hasRemaining()) {
             ServiceOperation operation = ServiceOperation.of(change, index, state.history(), votes.digest());
             state.append(operation);
             if (change.whole()) {
                 state.commit(index, List.of(Chunk.uncompressed(operation.bytes())));
-                failures.clear();
+                checkpoints.failures().clear();
             }
             Optional<Checkpoint> whole = Optional.of(state.checkpoint()).filter(each -> change.whole());
             object.filter(each -> !isApplied).ifPresent(each -> each.perform(operation, whole));
@@ -658,7 +521,7 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     private void appended() {
-        charge();
+        checkpoints.charge();
         local().advanceCheckpoint();
     }
 
@@ -674,31 +537,37 @@ final class ReplicatedService implements ReplicationContext {
 
     @Override
     public void send(ByteBuffer message) {
-        machine.send(this, message);
+        if (!serving.contains(self())) {
+            return;
+        }
+        StateMachineContext context = machine.context();
+        ByteBuffer entry = EntryCodec.replicaMessage(name(), generation, message);
+        ByteBuffer copy = entry.slice(entry.limit() - message.remaining(), message.remaining());
+        local().attached().ifPresent(object -> object.sent(copy));
+        context.submit(entry, Delivery.ATOMIC).thenAccept(outcome -> {
+            if (outcome instanceof Outcome.NotExecuted<?> no && no.reason() == Outcome.Reason.TOO_LARGE) {
+                context.execute(() -> local().attached().ifPresent(object -> object.attemptRefused(no.exception())));
+            } else if (outcome instanceof Outcome.NotExecuted) {
+                context.submitUntilOrdered(entry);
+            }
+        });
     }
 
     @Override
     public void answer(long call, ByteBuffer result) {
-        PendingCall caller = callers.remove(call);
-        if (caller != null) {
-            machine.answer(caller, ServiceOperation.copy(result));
-        }
+        callers.answer(call, result);
         learn(call, result, true);
     }
 
     @Override
     public void lost(long call, String why) {
-        PendingCall caller = callers.remove(call);
-        if (caller != null) {
-            machine.fail(caller, new OutcomeUnknownException(why));
-        }
+        callers.lost(call, why);
         ids.byIndex(call).ifPresent(ids::giveUp);
     }
 
     @Override
     public void lostAll(String why) {
-        callers.values().forEach(caller -> machine.fail(caller, new OutcomeUnknownException(why)));
-        callers.clear();
+        callers.lostAll(why);
     }
 
     @Override

@@ -64,12 +64,21 @@ final class ResultCodec {
                 type = type.getSuperclass()) {
             names.add(type.getName());
         }
-        String message = String.valueOf(failure.getMessage());
+        String message = message(failure);
         return new ByteWriter()
                 .putByte(THROWN)
                 .putList(names, ByteWriter::putText)
                 .putText(cut(message))
                 .buffer();
+    }
+
+    /** The message of an exception that user code has thrown. Asking for the message runs user code too. */
+    static String message(Throwable failure) {
+        try {
+            return String.valueOf(failure.getMessage());
+        } catch (RuntimeException e) {
+            return "its getMessage has thrown " + e.getClass().getName();
+        }
     }
 
     static ByteBuffer refused(String why) {
@@ -146,7 +155,8 @@ final class ResultCodec {
     }
 
     private static String cut(String text) {
-        return text.length() > MESSAGE_CHARS ? text.substring(0, MESSAGE_CHARS) : text;
+        String start = text.length() > MESSAGE_CHARS ? text.substring(0, MESSAGE_CHARS) : text;
+        return Limits.wellFormed(start);
     }
 
     /**
@@ -159,7 +169,12 @@ final class ResultCodec {
         ByteReader in = ByteReader.of(result);
         switch (in.getByte()) {
             case VALUE -> {
-                return encoding.read(ByteBuffer.wrap(in.getRaw(in.remaining())), method.resultType());
+                try {
+                    return encoding.read(ByteBuffer.wrap(in.getRaw(in.remaining())), method.resultType());
+                } catch (RuntimeException e) {
+                    throw new OutcomeUnknownException(
+                            "it was executed, but its result can't be decoded here: " + message(e), e);
+                }
             }
             case REFUSED -> throw new NotExecutedException(Outcome.Reason.REFUSED, in.getText());
             case THROWN -> throw declared(method, in.getList(NAMES, ByteReader::getText), in.getText());

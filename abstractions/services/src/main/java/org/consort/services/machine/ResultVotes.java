@@ -1,14 +1,18 @@
 package org.consort.services.machine;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.consort.MemberId;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the results of calls from the replicas' votes, in the order of the calls (output voting; Schneider 1990, §4).
@@ -61,50 +65,55 @@ final class ResultVotes {
      * Confirms all calls that have enough votes.
      *
      * @param replicas those that serve, longest-serving first
+     * @param confirmed gets the index of each confirmed call, and a member that has voted for its result
      * @return whether any call was confirmed
      */
-    boolean count(List<MemberId> replicas) {
+    boolean count(List<MemberId> replicas, BiConsumer<Long, MemberId> confirmed) {
         long before = confirmedIndex;
         while (!open.isEmpty()) {
             Poll poll = open.firstEntry().getValue();
-            OptionalLong result = result(poll, replicas);
-            if (result.isEmpty()) {
+            Optional<MemberId> winner = winner(poll, replicas);
+            if (winner.isEmpty()) {
                 break;
             }
             open.pollFirstEntry();
             openBytes -= poll.call().size();
             confirmedIndex = poll.call().index();
-            digest = result.getAsLong();
+            digest = requireNonNull(poll.votes().get(winner.get())).digest();
             poll.call().confirm(digest);
+            confirmed.accept(confirmedIndex, winner.get());
         }
         return confirmedIndex != before;
     }
 
-    private OptionalLong result(Poll poll, List<MemberId> replicas) {
+    /** A member whose vote has won; empty if more votes are needed. */
+    private Optional<MemberId> winner(Poll poll, List<MemberId> replicas) {
         if (replicas.isEmpty()) {
             // Nobody is left to contradict. The last checkpoint of a withdrawn object may include these calls.
-            return poll.votes().values().stream()
-                    .filter(vote -> vote.before() == digest)
-                    .mapToLong(Vote::digest)
+            return poll.votes().keySet().stream()
+                    .filter(voter -> validVote(poll, voter) != null)
                     .findFirst();
         }
         Map<Long, Integer> counts = new HashMap<>();
         int voters = 0;
         for (MemberId replica : replicas) {
-            Vote vote = poll.votes().get(replica);
-            if (vote != null && vote.before() == digest) {
+            Vote vote = validVote(poll, replica);
+            if (vote != null) {
                 voters++;
                 if (2 * counts.merge(vote.digest(), 1, Integer::sum) > replicas.size()) {
-                    return OptionalLong.of(vote.digest());
+                    return Optional.of(replica);
                 }
             }
         }
-        Vote oldest = poll.votes().get(replicas.get(0));
-        if (oldest == null || oldest.before() != digest) {
-            return OptionalLong.empty();
-        }
-        boolean decides = voters == replicas.size() || 2 * counts.getOrDefault(oldest.digest(), 0) == replicas.size();
-        return decides ? OptionalLong.of(oldest.digest()) : OptionalLong.empty();
+        Vote oldest = validVote(poll, replicas.get(0));
+        boolean breaksTie = oldest != null
+                && (voters == replicas.size() || 2 * counts.getOrDefault(oldest.digest(), 0) == replicas.size());
+        return breaksTie ? Optional.of(replicas.get(0)) : Optional.empty();
+    }
+
+    private @Nullable Vote validVote(Poll poll, MemberId voter) {
+        Vote vote = poll.votes().get(voter);
+        return vote != null && vote.before() == digest ? vote : null;
     }
 
     /** Forgets the calls that are not confirmed, and returns their indexes. */

@@ -62,8 +62,8 @@ final class ServiceConditions {
         raise(
                 Topic.REPLAY,
                 Kind.MODEL_DEGRADED,
-                "no replica could provide a fresh checkpoint, so this node's object executes " + calls
-                        + " calls again, and checks their results",
+                "no replica could provide a fresh checkpoint, so this node's object executes the calls since the last checkpoint ("
+                        + calls + "), and checks their results",
                 Optional.empty());
     }
 
@@ -129,20 +129,21 @@ final class ServiceConditions {
     /** Shows the problems of the state, which all members share. Returns true if they depend on the memory budget. */
     boolean showState(ReplicatedService service) {
         long sizeBytes = service.state().checkpoint().sizeBytes();
-        if (!service.failures().reason().isEmpty()) {
+        if (!service.checkpoints().failures().reason().isEmpty()) {
             raise(
                     Topic.STATE,
                     Kind.MODEL_DEGRADED,
-                    whyNoCheckpoint(service.failures().reason()),
+                    whyNoCheckpoint(service.checkpoints().failures().reason()),
                     Optional.empty());
         } else if (isReportingFailure) {
             return false;
-        } else if (sizeBytes >= NOTABLE_BYTES && sizeBytes >= service.budgetBytes() / 10 * 9) {
+        } else if (sizeBytes >= NOTABLE_BYTES
+                && sizeBytes >= service.checkpoints().budgetBytes() / 10 * 9) {
             raise(
                     Topic.STATE,
                     Kind.STORE_NEARLY_FULL,
                     "its state has " + (sizeBytes >> 20) + " MiB, and the memory budget leaves "
-                            + (service.budgetBytes() >> 20)
+                            + (service.checkpoints().budgetBytes() >> 20)
                             + " MiB for it: delete data and ask for a checkpoint, or raise -Xmx on all nodes",
                     Optional.empty());
             return true;

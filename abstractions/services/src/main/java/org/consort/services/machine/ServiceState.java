@@ -22,7 +22,7 @@ import org.consort.spi.replication.ServiceCall;
 final class ServiceState {
 
     /** A checkpoint is due when the operations take this many bytes, or a quarter of the last checkpoint's size. */
-    private static final long CHECKPOINT_BYTES = 512 << 10;
+    static final long CHECKPOINT_BYTES = 512 << 10;
 
     /**
      * Calls wait for the next checkpoint when the operations exceed half of the last checkpoint's size by this much.
@@ -30,7 +30,7 @@ final class ServiceState {
     private static final long BACKLOG_BYTES = 32 << 20;
 
     /** A few large calls must not make all later calls look large. */
-    private static final int MIN_GROWTH_SAMPLE = 1024;
+    private static final int MIN_GROWTH_SAMPLE = 64;
 
     /** A checkpoint of which the first chunks are in the log. */
     record Incoming(MemberId writer, long through, int checksum, List<Chunk> chunks) {}
@@ -43,6 +43,9 @@ final class ServiceState {
 
     /** By how much the state has grown with each operation when its size was last measured. */
     private long growthBytes;
+
+    /** The same, but lower if there were only a few operations. Calls are refused only on this evidence. */
+    private long typicalGrowthBytes;
 
     /** The last index at which an operator has accepted a replay. Objects from before that have another state. */
     private long forkIndex;
@@ -132,7 +135,9 @@ final class ServiceState {
 
     /** The state had this size after this many operations since the checkpoint. */
     void measured(long sizeBytes, int operationCount) {
-        growthBytes = Math.max(0, sizeBytes - checkpoint.sizeBytes()) / Math.max(MIN_GROWTH_SAMPLE, operationCount);
+        long grown = Math.max(0, sizeBytes - checkpoint.sizeBytes());
+        growthBytes = grown / Math.max(1, operationCount);
+        typicalGrowthBytes = grown / Math.max(MIN_GROWTH_SAMPLE, operationCount);
     }
 
     /**
@@ -179,21 +184,18 @@ final class ServiceState {
         long size = checkpoint.sizeBytes();
         long toleratedGrowth = Math.min(size / 4, Math.max((limitBytes - size) / 2, size / 32));
         return operationBytes >= Math.max(CHECKPOINT_BYTES, size / 4)
-                || expectedGrowthBytes() >= Math.max(CHECKPOINT_BYTES, toleratedGrowth);
+                || growthBytes * operations.size() >= Math.max(CHECKPOINT_BYTES, toleratedGrowth);
     }
 
     /** Whether so much has happened since the last checkpoint that calls have to wait for the next checkpoint. */
     boolean isCheckpointOverdue() {
-        return Math.max(operationBytes, expectedGrowthBytes()) > checkpoint.sizeBytes() / 2 + BACKLOG_BYTES;
-    }
-
-    private long expectedGrowthBytes() {
-        return growthBytes * operations.size();
+        return Math.max(operationBytes, typicalGrowthBytes * operations.size())
+                > checkpoint.sizeBytes() / 2 + BACKLOG_BYTES;
     }
 
     /** How much memory a call is expected to take, as an operation or in the object. */
     long costBytes(ServiceCall call) {
-        return Math.max(call.request().remaining() + ServiceOperation.OVERHEAD_BYTES, growthBytes);
+        return Math.max(call.request().remaining() + ServiceOperation.OVERHEAD_BYTES, typicalGrowthBytes);
     }
 
     /** What the state takes from the memory budget; see {@link ServiceMemory}. */
@@ -207,6 +209,7 @@ final class ServiceState {
         copy.checkpoint = checkpoint;
         copy.operations.addAll(operations);
         copy.growthBytes = growthBytes;
+        copy.typicalGrowthBytes = typicalGrowthBytes;
         copy.forkIndex = forkIndex;
         copy.incoming = incoming.map(
                 each -> new Incoming(each.writer(), each.through(), each.checksum(), List.copyOf(each.chunks())));
@@ -215,7 +218,11 @@ final class ServiceState {
 
     void writeTo(ByteStreamWriter out, long confirmedIndex) throws IOException {
         checkpoint.writeTo(out);
-        out.fields().putLong(growthBytes).putLong(forkIndex).putFlag(incoming.isPresent());
+        out.fields()
+                .putLong(growthBytes)
+                .putLong(typicalGrowthBytes)
+                .putLong(forkIndex)
+                .putFlag(incoming.isPresent());
         if (incoming.isPresent()) {
             Incoming partial = incoming.get();
             out.putSection(new ByteWriter()
@@ -231,6 +238,7 @@ final class ServiceState {
     void restore(ByteStreamReader in) throws IOException {
         checkpoint = Checkpoint.read(in);
         growthBytes = in.fields(Long.BYTES).getLong(0, Long.MAX_VALUE);
+        typicalGrowthBytes = in.fields(Long.BYTES).getLong(0, Long.MAX_VALUE);
         forkIndex = in.fields(Long.BYTES).getLong();
         if (in.fields(1).getFlag()) {
             ByteReader header = in.getSection(Limits.NAME_BYTES);

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.consort.Delivery;
 import org.consort.Group;
@@ -105,26 +106,23 @@ final class ServicesApi implements Services, ServiceInvoker {
 
     @Override
     public CompletableFuture<Void> checkpoint(String name) {
-        checkName(name);
-        Optional<ServicesStateMachine> at = registry.serving();
-        if (at.isEmpty()) {
-            return CallbackFuture.failed(notYet());
-        }
-        PendingCall caller = new PendingCall(name, "", at.get().context().future(), false);
-        at.get().checkpoint(caller);
-        return caller.result().thenAccept(done -> {});
+        return request(name, CallRouter::checkpoint).thenAccept(done -> {});
     }
 
     @Override
     public CompletableFuture<ServiceInfo> acceptReplay(String name) {
-        checkName(name);
+        return request(name, CallRouter::acceptReplay).thenCompose(accepted -> ready(name));
+    }
+
+    private CompletableFuture<ByteBuffer> request(String service, BiConsumer<CallRouter, PendingCall> send) {
+        checkName(service);
         Optional<ServicesStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return CallbackFuture.failed(notYet());
         }
-        PendingCall caller = new PendingCall(name, "", at.get().context().future(), false);
-        at.get().acceptReplay(caller);
-        return caller.result().thenCompose(accepted -> ready(name));
+        PendingCall caller = new PendingCall(service, "", at.get().context().future(), false);
+        send.accept(at.get().router(), caller);
+        return caller.result();
     }
 
     @Override
@@ -235,6 +233,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         registry.counters().calls.increment();
         PendingCall caller = new PendingCall(service, id, at.get().context().future(), false);
         at.get()
+                .router()
                 .submit(
                         caller,
                         at.get().encoding(service).orElse(registry.plain().name()),
@@ -291,7 +290,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         if (!blocks) {
             outer.or(() -> suspectedCaller(invocation.service())).ifPresent(call -> call.mayWaitFor(caller));
         }
-        at.get().submit(caller, encoding.get().name(), request);
+        at.get().router().submit(caller, encoding.get().name(), request);
         return caller.result();
     }
 
@@ -313,7 +312,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         earlyCalls.post(
                 () -> registry.serving()
                         .ifPresentOrElse(
-                                machine -> machine.submit(caller, encoding, request),
+                                machine -> machine.router().submit(caller, encoding, request),
                                 () -> caller.result().completeExceptionally(notYet())),
                 next -> joined().whenComplete((view, failure) -> next.run()));
         return caller.result();

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
@@ -15,23 +14,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongFunction;
-import org.consort.ConsortException;
-import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
-import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.View;
 import org.consort.models.ModelStateMachine;
 import org.consort.models.Responses;
 import org.consort.service.ServiceInfo;
-import org.consort.service.ServiceInfo.Role;
 import org.consort.service.ServiceSpec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
@@ -42,45 +35,35 @@ import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ServiceCall;
 
 /**
- * The replicated state machine of the model: passes log entries to the services that they are for, and results to the
- * callers at this member. Group's thread, except where a method says otherwise.
+ * The replicated state machine of the model: passes log entries to the services that they are for, and runs their
+ * timers. Group's thread, except where a method says otherwise.
  *
  * <p>While a replica waits for its turn or for its next try, the machine ticks twice a second.
  */
 final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long TICK = 1;
-    private static final long RESEND = 2;
-    private static final long WATCH = 3;
-    private static final long REPEAT = 4;
-
-    /** A message of a service's algorithm that was not ordered. */
-    private record UnsentMessage(ReplicatedService service, ByteBuffer message) {}
+    private static final long WATCH = 2;
+    private static final long REPEAT = 3;
 
     private final LocalRegistry registry;
     private final Map<String, ReplicatedService> services = new ConcurrentSkipListMap<>();
     private final Departures departures = new Departures(this);
-    private final ReadOnlyCalls reads = new ReadOnlyCalls(this);
+    private final CallRouter router;
     private final ServiceMemory memory;
     private final Map<String, LocalReplica> localReplicas = new HashMap<>();
     private final Set<LocalReplica> ticking = new LinkedHashSet<>();
     private final Set<RegisteredObject> busy = new LinkedHashSet<>();
 
-    /** The tasks that end the waits of repeated calls. All waits are equally long, so the oldest task is due first. */
+    /** The tasks that end waits for results. All waits are equally long, so the oldest task is due first. */
     private final Deque<Runnable> repeatTimeouts = new ArrayDeque<>();
 
-    /** The requests that wait for the group's thread, which drops them if this machine stops. */
-    private final Set<PendingCall> localRequests = ConcurrentHashMap.newKeySet();
-
-    private List<UnsentMessage> unsent = new ArrayList<>();
     private Optional<View> view = Optional.empty();
     private List<MemberId> present = List.of();
     private long index;
-    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private final AtomicBoolean notificationScheduled = new AtomicBoolean();
     private volatile boolean joined;
     private boolean isTickScheduled;
@@ -88,6 +71,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     ServicesStateMachine(StateMachineContext context, LocalRegistry registry) {
         super(context, registry.counters());
         this.registry = registry;
+        this.router = new CallRouter(this, registry);
         this.memory = new ServiceMemory(context.memory());
     }
 
@@ -103,8 +87,9 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         return departures;
     }
 
-    ReadOnlyCalls reads() {
-        return reads;
+    /** Any thread. */
+    CallRouter router() {
+        return router;
     }
 
     View view() {
@@ -178,7 +163,11 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                     departures.announced(entry.sender(), blocksGroup);
                 }
             }
-            case EntryCodec.REPLICA_MESSAGE, EntryCodec.VOTES, EntryCodec.CHUNK, EntryCodec.CHECKPOINT_FAILED -> {
+            case EntryCodec.REPLICA_MESSAGE,
+                    EntryCodec.VOTES,
+                    EntryCodec.CHUNK,
+                    EntryCodec.CHECKPOINT_FAILED,
+                    EntryCodec.SIZE -> {
                 Optional<ReplicatedService> service = service(in.getText(Limits.NAME_BYTES));
                 long generation = in.getLong();
                 service.filter(found -> found.generation() == generation)
@@ -196,14 +185,17 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         } else if (kind == EntryCodec.VOTES) {
             service.voted(sender, in.getList(Limits.UNCONFIRMED_CALLS, Vote::read));
             return;
+        } else if (kind == EntryCodec.SIZE) {
+            service.checkpoints().measured(in.getLong(), in.getCounter());
+            return;
         }
         Optional<LocalReplica> own = Optional.of(localReplica(service.name())).filter(local -> sender.equals(self()));
         own.ifPresent(LocalReplica::checkpointEntryOrdered);
         if (kind == EntryCodec.CHUNK) {
-            service.chunk(sender, CheckpointChunk.read(in));
+            service.checkpoints().chunk(sender, CheckpointChunk.read(in));
         } else {
             own.ifPresent(local -> local.conditions().failureReported());
-            service.checkpointFailed(sender, in.getText(4 * Limits.REASON_CHARS), in.getCounter());
+            service.checkpoints().failed(sender, in.getText(4 * Limits.REASON_CHARS), in.getCounter());
         }
     }
 
@@ -246,7 +238,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     private void remove(ReplicatedService service, String why) {
         service.end(why);
-        service.releaseMemory();
+        service.checkpoints().releaseMemory();
         services.remove(service.name());
         localReplica(service.name()).conditions().clearState();
         notifyListeners();
@@ -270,17 +262,17 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         String encoding = in.getText(Limits.NAME_BYTES);
         ServiceCall call =
                 new ServiceCall(index, entry.sender(), ByteBuffer.wrap(in.getRest(ServiceCall.MAX_REQUEST_BYTES)));
-        Optional<PendingCall> caller = caller(entry, token);
+        Optional<PendingCall> caller = router.caller(entry, token);
         ReplicatedService service = services.get(name);
         if (service == null) {
-            refuse(caller, noSuchService(name));
+            router.refuse(caller, noSuchService(name));
             return;
         }
         int checksum = id.isEmpty() ? 0 : CallIds.checksum(call.request());
         Optional<CallIds.Call> first =
                 id.isEmpty() ? Optional.empty() : service.ids().byId(id);
         if (first.isPresent() && first.get().checksum != checksum) {
-            refuse(
+            router.refuse(
                     caller,
                     new EntryCodec.Refusal(
                             Outcome.Reason.REFUSED,
@@ -289,7 +281,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         } else if (first.isPresent()) {
             caller.ifPresent(waiting -> service.repeat(first.get(), waiting));
         } else {
-            service.call(call, encoding).ifPresentOrElse(why -> refuse(caller, why), () -> {
+            service.call(call, encoding).ifPresentOrElse(why -> router.refuse(caller, why), () -> {
                 if (!id.isEmpty()) {
                     service.ids().add(id, index, checksum);
                 }
@@ -298,52 +290,12 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         }
     }
 
-    /** Takes over the caller of an entry, if the caller is at this member. */
-    private Optional<PendingCall> caller(Entry entry, long token) {
-        return entry.isLocal() ? registry.callers().take(token) : Optional.empty();
-    }
-
     private void checkpoint(Entry entry, String name, long token) {
-        Optional<PendingCall> caller = caller(entry, token);
+        Optional<PendingCall> caller = router.caller(entry, token);
         service(name)
                 .ifPresentOrElse(
-                        service -> service.requestCheckpoint(caller), () -> refuse(caller, noSuchService(name)));
-    }
-
-    /** Asks for a checkpoint. Any thread. */
-    void checkpoint(PendingCall caller) {
-        order(caller, token -> EntryCodec.checkpoint(caller.service(), token));
-    }
-
-    /** See {@link org.consort.service.Services#acceptReplay}. Any thread. */
-    void acceptReplay(PendingCall caller) {
-        localRequests.add(caller);
-        context().execute(() -> {
-            if (!localRequests.remove(caller)) {
-                return;
-            } else if (service(caller.service()).isPresent()
-                    && localReplica(caller.service()).acceptReplay()) {
-                answer(caller, new byte[0]);
-            } else {
-                fail(
-                        caller,
-                        new NotExecutedException(
-                                Outcome.Reason.REFUSED,
-                                "this node has no object of service '" + caller.service()
-                                        + "' that is waiting because its replay differs"));
-            }
-        });
-        if (stopped.isDone()) {
-            failLocalRequests();
-        }
-    }
-
-    private void failLocalRequests() {
-        for (PendingCall caller : localRequests) {
-            if (localRequests.remove(caller)) {
-                fail(caller, new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "this member has stopped"));
-            }
-        }
+                        service -> service.checkpoints().requestForUser(caller),
+                        () -> router.refuse(caller, noSuchService(name)));
     }
 
     private static EntryCodec.Refusal noSuchService(String service) {
@@ -352,66 +304,6 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                 service.startsWith(ServiceSpec.ENDPOINT_PREFIX)
                         ? "service '" + service + "' was withdrawn, or its node has left the group"
                         : "no member of the group has ever had a service '" + service + "'");
-    }
-
-    /** Submits a call. If no object serves, but one of this node is about to, the call waits for that. Any thread. */
-    void submit(PendingCall caller, String encoding, byte[] request) {
-        Optional<RegisteredObject> awaited = registered(caller.service())
-                .filter(object -> object.isAwaited() || !object.live().isDone() && !isServedElsewhere(object.name()));
-        if (awaited.isEmpty()) {
-            route(caller, encoding, request);
-        } else if (!awaited.get().whenLive(() -> route(caller, encoding, request), stopped)) {
-            fail(
-                    caller,
-                    new NotExecutedException(
-                            Outcome.Reason.BUSY,
-                            "too many calls are waiting for service '" + caller.service()
-                                    + "' to become ready; try again later"));
-        }
-    }
-
-    private boolean isServedElsewhere(String name) {
-        return service(name).stream()
-                .flatMap(service -> service.info().replicas().stream())
-                .anyMatch(replica ->
-                        replica.role() == Role.READY && !replica.member().equals(self()));
-    }
-
-    private void route(PendingCall caller, String encoding, byte[] request) {
-        Runnable throughLog = () -> order(caller, token -> EntryCodec.call(token, caller, encoding, request));
-        boolean isRead = reads.call(
-                caller,
-                encoding,
-                request,
-                result -> result.ifPresentOrElse(bytes -> answer(caller, ServiceOperation.copy(bytes)), throughLog));
-        if (!isRead) {
-            throughLog.run();
-        }
-    }
-
-    private void order(PendingCall caller, LongFunction<ByteBuffer> entry) {
-        long token = registry.callers().add(caller);
-        context()
-                .submit(entry.apply(token), Delivery.ATOMIC)
-                // If the call is in the log, the state machine has taken over the pending call.
-                .thenAccept(outcome -> registry.callers()
-                        .take(token)
-                        .ifPresent(left -> left.result().completeExceptionally(failure(outcome))));
-    }
-
-    private ConsortException failure(Outcome<ByteBuffer> outcome) {
-        if (outcome instanceof Outcome.NotExecuted<?> no) {
-            registry.counters().refused.increment();
-            return no.exception();
-        }
-        registry.counters().unknown.increment();
-        return outcome instanceof Outcome.Unknown<?> unknown
-                ? unknown.exception()
-                : new OutcomeUnknownException(outcome.toString());
-    }
-
-    private void refuse(Optional<PendingCall> caller, EntryCodec.Refusal why) {
-        caller.ifPresent(waiting -> fail(waiting, new NotExecutedException(why.reason(), why.detail())));
     }
 
     private void replicate(MemberId member, ReplicaRequest request) {
@@ -492,10 +384,6 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             Optional.ofNullable(repeatTimeouts.poll()).ifPresent(Runnable::run);
         } else if (token == WATCH) {
             checkRunningCalls();
-        } else if (token == RESEND) {
-            List<UnsentMessage> again = unsent;
-            unsent = new ArrayList<>();
-            again.forEach(each -> send(each.service(), each.message()));
         } else {
             isTickScheduled = false;
             List<LocalReplica> due = List.copyOf(ticking);
@@ -515,14 +403,13 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     }
 
     private void checkRunningCalls() {
-        for (RegisteredObject object : busy) {
+        for (RegisteredObject object : List.copyOf(busy)) {
             Optional<RunningCall> running = object.invoker().running();
             running.ifPresent(call -> call.tick(caller -> timeOut(caller, call)));
             String stall = running.filter(call -> call.isOverdue() && !object.isClosed())
                     .map(RunningCall::why)
                     .orElse("");
-            Optional.ofNullable(localReplicas.get(object.name()))
-                    .ifPresent(local -> local.conditions().showStall(stall));
+            Optional.ofNullable(localReplicas.get(object.name())).ifPresent(local -> local.stalled(stall));
         }
         busy.removeIf(object ->
                 object.executor().size() == 0 && object.invoker().running().isEmpty());
@@ -532,7 +419,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     }
 
     private void timeOut(PendingCall caller, RunningCall stalled) {
-        fail(
+        router.fail(
                 caller,
                 new OutcomeUnknownException(
                         "service '" + caller.service() + "' did not answer in time; " + stalled.why()));
@@ -564,65 +451,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         }
     }
 
-    /** Submits a message of an algorithm, and repeats it until it is ordered. */
-    void send(ReplicatedService service, ByteBuffer message) {
-        if (!service.serving().contains(self())) {
-            return;
-        }
-        context()
-                .submit(EntryCodec.replicaMessage(service.name(), service.generation(), message), Delivery.ATOMIC)
-                .thenAccept(outcome -> {
-                    if (outcome instanceof Outcome.NotExecuted<?> no) {
-                        context().execute(() -> submissionFailed(new UnsentMessage(service, message), no));
-                    }
-                });
-    }
-
-    private void submissionFailed(UnsentMessage one, Outcome.NotExecuted<?> why) {
-        if (why.reason() == Outcome.Reason.TOO_LARGE) {
-            localReplica(one.service().name()).attached().ifPresent(object -> object.attemptRefused(why.exception()));
-        } else {
-            unsent.add(one);
-            if (unsent.size() == 1) {
-                context().callAfter(RESEND_NANOS, RESEND);
-            }
-        }
-    }
-
-    /** Completes a call. Any thread. */
-    void answer(PendingCall caller, byte[] result) {
-        run(caller, () -> caller.result().complete(ByteBuffer.wrap(result)));
-    }
-
-    /** Limits the wait for the result of a repeated call, which no member may have any more. */
+    /** Runs a task in five seconds, which ends the wait for a result that may never come. */
     void limitWait(Runnable giveUp) {
         repeatTimeouts.add(giveUp);
         context().callAfter(REPEAT_NANOS, REPEAT);
-    }
-
-    /** Ends a repeated call. */
-    void resultUnknown(PendingCall caller) {
-        fail(
-                caller,
-                new OutcomeUnknownException(
-                        "a call with this ID was accepted before. It is still running, or its result is no longer kept. Do not repeat it with a new ID"));
-    }
-
-    void fail(PendingCall caller, ConsortException failure) {
-        if (failure instanceof NotExecutedException) {
-            registry.counters().refused.increment();
-        } else {
-            registry.counters().unknown.increment();
-        }
-        run(caller, () -> caller.result().completeExceptionally(failure));
-    }
-
-    private void run(PendingCall caller, Runnable telling) {
-        if (caller.blocks()) {
-            telling.run();
-        } else {
-            context().complete(telling);
-        }
     }
 
     /**
@@ -667,11 +499,9 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     @Override
     public void stop() {
-        stopped.complete(true);
         release();
-        reads.stop();
+        router.stop();
         departures.stop();
-        failLocalRequests();
     }
 
     private void release() {
@@ -699,11 +529,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     protected void begin(Optional<SavedServices> restored) {
         restored.ifPresent(saved -> {
             release();
-            services.values().forEach(ReplicatedService::releaseMemory);
+            services.values().forEach(service -> service.checkpoints().releaseMemory());
             services.clear();
             localReplicas.clear();
             ticking.clear();
-            unsent.clear();
             index = saved.index();
             departures.restore(saved.leaving());
             saved.services().forEach(service -> services.put(service.name(), service));

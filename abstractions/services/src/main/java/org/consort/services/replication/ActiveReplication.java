@@ -2,46 +2,54 @@ package org.consort.services.replication;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.consort.MemberId;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
-import org.consort.spi.MalformedException;
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationContext;
 import org.consort.spi.replication.ServiceCall;
 
 /**
- * Active replication: every object executes every call, in the order of the log. A replica answers the callers at its
- * own member. The longest-serving replica, the <em>speaker</em>, answers all other callers, through the log. It also
- * takes over the {@linkplain RecentCalls recent calls} of a member whose object stops serving.
+ * Active replication: every object executes every call, in the order of the log. The host compares the results of the
+ * replicas, and reports a result only when they have agreed on it.
  *
- * <p>The host compares the results of the replicas, and reports a result only when they have agreed on it.
+ * <p>A replica answers the callers at its own member. Any other caller gets its result through the log, from a
+ * <em>responder</em>: a replica that has voted for the result, and so does not hang. If a responder stops, or the
+ * replica at the member of a {@linkplain RecentCalls recent call}, the longest-serving replica takes over.
  */
 final class ActiveReplication implements Replication {
 
     private static final int AWAITED_CALLS = 1 << 13;
     private static final int REPLICAS = 1 << 12;
     private static final int RESULT_BYTES = 16 << 20;
-    private static final int RESULT = 2;
-    private static final int LOST = 3;
+    private static final int RESULT = 1;
+    private static final int LOST = 2;
+
+    /** @param responder empty until the call is confirmed */
+    private record AwaitedCall(MemberId origin, Optional<MemberId> responder) {}
 
     private final ReplicationContext context;
     private final RecentCalls recent;
 
     /** Calls from members that do not replicate the service, until they are answered. */
-    private final TreeMap<Long, MemberId> awaited = new TreeMap<>();
+    private final TreeMap<Long, AwaitedCall> awaited = new TreeMap<>();
 
-    private final Map<Long, ByteBuffer> results = new HashMap<>();
-    /** The awaited calls that this member has answered as the speaker, until its answer is in the log. */
-    private final Set<Long> answered = new HashSet<>();
-
-    private int resultBytes;
     private List<MemberId> replicas = List.of();
+
+    // Local to this member.
+    private final Map<Long, ByteBuffer> results = new HashMap<>();
+    private int resultBytes;
+
+    /** The awaited calls that this member has yet to answer. */
+    private final TreeSet<Long> owed = new TreeSet<>();
+
+    /** The last call that this member's object has executed. */
+    private long executedIndex;
 
     ActiveReplication(ReplicationContext context) {
         this.context = context;
@@ -50,17 +58,31 @@ final class ActiveReplication implements Replication {
 
     @Override
     public void ordered(ServiceCall call) {
-        if (awaited.size() >= AWAITED_CALLS) {
+        if (replicas.contains(call.origin())) {
+            recent.ordered(call.index(), call.origin());
+        } else if (awaited.size() < AWAITED_CALLS) {
+            awaited.put(call.index(), new AwaitedCall(call.origin(), Optional.empty()));
+        } else {
             context.refuse(
                     awaited.size() + " calls are waiting for their results: the objects are slower than the callers");
             return;
         }
-        if (replicas.contains(call.origin())) {
-            recent.ordered(call.index(), call.origin());
-        } else {
-            awaited.put(call.index(), call.origin());
-        }
         context.execute(call);
+    }
+
+    @Override
+    public void confirmed(long call, MemberId voter) {
+        AwaitedCall waiting = awaited.get(call);
+        if (waiting != null) {
+            assign(call, waiting.origin(), voter);
+        }
+    }
+
+    private void assign(long call, MemberId origin, MemberId responder) {
+        awaited.put(call, new AwaitedCall(origin, Optional.of(responder)));
+        if (responder.equals(context.self())) {
+            owed.add(call);
+        }
     }
 
     @Override
@@ -69,120 +91,99 @@ final class ActiveReplication implements Replication {
         recent.executed(call.index(), result);
         if (awaited.containsKey(call.index())) {
             keep(call.index(), result);
-            if (sendsResults()) {
-                sendResult(call.index(), result);
-            }
         }
-        answerIfIdle();
+        executedIndex = call.index();
+        answerThrough(call.index() - 1);
+        if (owed.remove(call.index())) {
+            answer(call.index(), Optional.of(result));
+        }
     }
 
     @Override
     public void skipped(ServiceCall call) {
-        answerIfIdle();
+        executedIndex = call.index();
+        answerThrough(call.index());
     }
 
-    private void answerIfIdle() {
-        if (sendsResults() && context.isIdle()) {
-            sendAwaitedResults();
-        }
-    }
-
-    /**
-     * Keeps a result until it is in the log. Results above the limit are dropped: this member can't send them if it
-     * becomes the speaker.
-     */
+    /** Keeps a result until it is in the log. Results above the limit are dropped: this member can't take them over. */
     private void keep(long call, ByteBuffer result) {
-        if (resultBytes + result.remaining() <= RESULT_BYTES) {
+        if (resultBytes + result.remaining() <= RESULT_BYTES && results.putIfAbsent(call, result) == null) {
             resultBytes += result.remaining();
-            results.put(call, result);
         }
     }
 
     private void drop(long call) {
         ByteBuffer result = results.remove(call);
         resultBytes -= result == null ? 0 : result.remaining();
+        owed.remove(call);
     }
 
-    private boolean sendsResults() {
-        return !replicas.isEmpty() && replicas.get(0).equals(context.self());
-    }
-
-    private void sendResult(long call, ByteBuffer result) {
-        if (answered.add(call)) {
-            context.send(message(RESULT, call, Integer.BYTES + result.remaining())
-                    .putBytes(result)
-                    .buffer());
+    private void answerThrough(long index) {
+        while (!owed.isEmpty() && owed.first() <= index) {
+            long call = owed.first();
+            owed.remove(call);
+            answer(call, Optional.ofNullable(results.get(call)));
         }
     }
 
-    private static ByteWriter message(int kind, long call, int moreBytes) {
-        return new ByteWriter(1 + Long.BYTES + moreBytes).putByte(kind).putLong(call);
-    }
-
-    /**
-     * Answers the calls that the last speaker may have left unanswered. A call whose result is not known here, because
-     * the object started after it, is reported as lost.
-     */
-    private void sendAwaitedResults() {
-        for (long call : List.copyOf(awaited.keySet())) {
-            ByteBuffer result = results.get(call);
-            if (result != null) {
-                sendResult(call, result);
-            } else if (context.isIdle() && answered.add(call)) {
-                context.send(message(LOST, call, 0).buffer());
-            }
-        }
+    /** A call whose result is not known here, because the object started after the call, is reported as lost. */
+    private void answer(long call, Optional<ByteBuffer> result) {
+        ByteWriter message =
+                new ByteWriter().putByte(result.isPresent() ? RESULT : LOST).putLong(call);
+        result.ifPresent(message::putBytes);
+        context.send(message.buffer());
     }
 
     @Override
     public void received(MemberId by, ByteReader message, long index) {
-        switch (message.getByte()) {
-            case RESULT -> {
-                long call = message.getLong();
-                ByteBuffer result = message.getBytesView(2 * ServiceCall.MAX_RESULT_BYTES);
-                if (awaited.remove(call) != null) {
-                    context.answer(call, result);
-                }
-                answered.remove(call);
-                drop(call);
-            }
-            case LOST -> {
-                long call = message.getLong();
-                answered.remove(call);
-                if (awaited.remove(call) != null) {
-                    context.lost(call, "it was executed, but the members that knew the result are gone");
-                }
-            }
-            default -> throw new MalformedException("not a message of active replication");
+        int kind = message.getByte();
+        long call = message.getLong();
+        message.check(kind == RESULT || kind == LOST, "not a message of active replication");
+        Optional<ByteBuffer> result =
+                kind == RESULT ? Optional.of(message.getBytesView(2 * ServiceCall.MAX_RESULT_BYTES)) : Optional.empty();
+        if (awaited.remove(call) != null) {
+            result.ifPresentOrElse(
+                    known -> context.answer(call, known),
+                    () -> context.lost(call, "it was executed, but the members that knew the result are gone"));
         }
+        drop(call);
     }
 
     @Override
     public void changed(List<MemberId> now, List<MemberId> present, long index) {
-        boolean stops = replicas.contains(context.self()) && !now.contains(context.self());
-        if (stops && (now.isEmpty() || !recent.hasAllUnanswered())) {
-            context.lostAll("this member's object has stopped serving; other members may have executed the call");
+        if (replicas.contains(context.self()) && !now.contains(context.self())) {
+            owed.clear();
+            if (now.isEmpty() || !recent.hasAllUnanswered()) {
+                context.lostAll("this member's object has stopped serving; other members may have executed the call");
+            }
         }
-        boolean spoke = sendsResults();
-        boolean hasStopped = !now.isEmpty() && !now.containsAll(replicas);
-        if (hasStopped) {
-            awaitCallsOfStopped(now);
+        if (!now.isEmpty()) {
+            takeOver(now);
         }
         replicas = List.copyOf(now);
-        awaited.values().removeIf(origin -> !present.contains(origin));
-        List.copyOf(results.keySet()).stream()
-                .filter(call -> !awaited.containsKey(call))
-                .forEach(this::drop);
-        answered.removeIf(call -> !sendsResults() || !awaited.containsKey(call));
-        if (sendsResults() && (!spoke || hasStopped)) {
-            sendAwaitedResults();
-        }
+        List<Long> orphaned = awaited.entrySet().stream()
+                .filter(each -> !present.contains(each.getValue().origin()))
+                .map(Map.Entry::getKey)
+                .toList();
+        orphaned.forEach(awaited::remove);
+        orphaned.forEach(this::drop);
+        answerThrough(context.isIdle() ? index : executedIndex);
     }
 
-    /** Nobody else knows which of its calls a member has answered before its object stopped. */
-    private void awaitCallsOfStopped(List<MemberId> now) {
+    /** Gives the calls that a replica may have left unanswered when it stopped to the longest-serving replica. */
+    private void takeOver(List<MemberId> now) {
+        Map.copyOf(awaited).forEach((call, waiting) -> {
+            // Messages count only while their sender serves.
+            if (waiting.responder()
+                    .filter(responder -> !now.contains(responder) || !replicas.contains(responder))
+                    .isPresent()) {
+                assign(call, waiting.origin(), now.get(0));
+            }
+        });
+        // Nobody else knows which of its own calls a member has answered.
         recent.forEach((call, origin) -> {
-            if (replicas.contains(origin) && !now.contains(origin) && awaited.put(call, origin) == null) {
+            if (replicas.contains(origin) && !now.contains(origin) && !awaited.containsKey(call)) {
+                assign(call, origin, now.get(0));
                 recent.result(call).ifPresent(result -> keep(call, result));
             }
         });
@@ -192,15 +193,20 @@ final class ActiveReplication implements Replication {
     public void save(ByteWriter out) {
         recent.save(out);
         out.putList(replicas, ByteWriter::putId).putInt(awaited.size());
-        awaited.forEach((call, origin) -> out.putLong(call).putId(origin));
+        awaited.forEach((call, waiting) -> out.putLong(call)
+                .putId(waiting.origin())
+                .putList(waiting.responder().stream().toList(), ByteWriter::putId));
     }
 
     @Override
     public void restore(ByteReader in) {
         recent.restore(in);
         replicas = in.getList(REPLICAS, ByteReader::getId);
-        for (int left = in.getInt(0, AWAITED_CALLS + RecentCalls.CALLS); left > 0; left--) {
-            awaited.put(in.getLong(), in.getId());
+        for (int left = in.count(Integer.MAX_VALUE, Long.BYTES); left > 0; left--) {
+            long call = in.getLong();
+            MemberId origin = in.getId();
+            awaited.put(call, new AwaitedCall(origin, Optional.empty()));
+            in.getList(1, ByteReader::getId).forEach(responder -> assign(call, origin, responder));
         }
     }
 }

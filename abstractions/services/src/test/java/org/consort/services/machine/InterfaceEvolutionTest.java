@@ -6,13 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.Proxy;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import javax.tools.ToolProvider;
 import org.consort.NotExecutedException;
+import org.consort.OutcomeUnknownException;
 import org.consort.Registration;
 import org.consort.service.Replicated;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Two releases whose records and enums differ serve together, and replace each other. */
 class InterfaceEvolutionTest {
@@ -63,7 +72,7 @@ class InterfaceEvolutionTest {
         }
     }
 
-    static final class SecondRelease extends Counting implements Shop {
+    static class SecondRelease extends Counting implements Shop {
         @Override
         public CompletableFuture<Receipt> place(Order order) {
             return CompletableFuture.completedFuture(new Receipt(++count, List.of(order), "Ann"));
@@ -148,5 +157,62 @@ class InterfaceEvolutionTest {
         assertInstanceOf(
                 NotExecutedException.class,
                 cluster.failure(proxy(Overloaded.class).place(WITH_NOTE)));
+    }
+
+    @Test
+    void a_result_that_the_caller_can_not_decode_is_not_reported_as_a_refusal() {
+        first.close();
+        start(1, Shop.class, new SecondRelease() {
+            @Override
+            public CompletableFuture<Receipt> place(Order order) {
+                return super.place(new Order("tea", Speed.EXPRESS, Optional.empty()));
+            }
+        });
+
+        assertInstanceOf(
+                OutcomeUnknownException.class,
+                cluster.failure(proxy(OldShop.class).place(OLD_ORDER)));
+    }
+
+    /** Compiles one release, because two versions of an overload's record need the same class name. */
+    private static Class<?> release(Path folder, String orderComponents) throws Exception {
+        Path source =
+                Files.writeString(Files.createDirectories(folder).resolve("Post.java"), """
+                public interface Post {
+                    record Order(%s) {}
+                    record Gift(String item, String note) {}
+                    java.util.concurrent.CompletableFuture<Void> send(Order order);
+                    java.util.concurrent.CompletableFuture<Void> send(Gift gift);
+                }
+                """.formatted(orderComponents));
+        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()));
+        return new URLClassLoader(new URL[] {folder.toUri().toURL()}, Replicated.class.getClassLoader())
+                .loadClass("Post");
+    }
+
+    private <T> void record(int at, Class<T> type, List<String> received) {
+        Object object =
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+                    received.add(arguments[0].toString());
+                    return null;
+                });
+        cluster.at(at).replicate(type, "post", type.cast(object)).stateless().active();
+        cluster.settle();
+    }
+
+    @Test
+    void a_new_component_is_empty_although_an_overload_has_a_component_of_that_name(@TempDir Path folder)
+            throws Exception {
+        List<String> received = new ArrayList<>();
+        Class<?> next = release(folder.resolve("2"), "String item, String note");
+        record(0, release(folder.resolve("1"), "String item"), received);
+        record(1, next, received);
+        Class<?> order = next.getClassLoader().loadClass("Post$Order");
+
+        next.getMethod("send", order)
+                .invoke(cluster.at(1).proxy(next, "post"), order.getConstructors()[0].newInstance("tea", "urgent"));
+        cluster.settle();
+
+        assertEquals(List.of("Order[item=tea]", "Order[item=tea, note=null]"), received);
     }
 }

@@ -1,12 +1,17 @@
 package org.consort.services.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group.Condition.Kind;
+import org.consort.NotExecutedException;
+import org.consort.OutcomeUnknownException;
+import org.consort.Registration;
+import org.consort.service.ServiceInvocationException;
 import org.consort.services.machine.Inventory.Warehouse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,5 +127,125 @@ class ReplicaFailuresTest extends InventoryFixture {
 
         assertEquals(List.of(List.of(Kind.MODEL_DEGRADED)), seen);
         assertHealthy();
+    }
+
+    /** Runs everything except the worker threads of the first member. */
+    private void settleWithoutFirstObject() {
+        do {
+            cluster.nodes.stream().skip(1).forEach(Cluster.Node::settle);
+        } while (cluster.orderNext());
+    }
+
+    @Test
+    void a_node_without_a_replica_gets_its_result_while_the_longest_serving_replica_hangs() {
+        startAll();
+        cluster.join();
+
+        CompletableFuture<Boolean> order = proxy(3).reserve(1);
+        settleWithoutFirstObject();
+
+        assertTrue(order.getNow(false));
+    }
+
+    @Test
+    void a_replica_whose_call_hangs_is_ejected_when_the_others_have_finished_the_call() {
+        Cluster.Node node = cluster.nodes.get(0);
+        List<List<Kind>> seen = new ArrayList<>();
+        start(0, new Warehouse(100) {
+            @Override
+            public CompletableFuture<Boolean> reserve(int quantity) {
+                settleWithoutFirstObject();
+                for (int seconds = 0; seconds < 30; seconds++) {
+                    node.fireTimers();
+                }
+                seen.add(node.kinds());
+                return super.reserve(quantity);
+            }
+        });
+        start(1, new Warehouse(100));
+        start(2, new Warehouse(100));
+
+        reserve(1, 1);
+
+        assertTrue(seen.get(0).contains(Kind.MODEL_FAILED), seen.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"active", "hot-standby"})
+    void an_exception_without_a_usable_message_is_an_ordinary_result(String with) {
+        algorithm = with;
+        start(0, new Warehouse(100) {
+            @Override
+            public CompletableFuture<Void> cancelAll() {
+                throw new IllegalStateException() {
+                    private static final long serialVersionUID = 1L;
+
+                    @Override
+                    public String getMessage() {
+                        throw new UnsupportedOperationException();
+                    }
+                };
+            }
+        });
+
+        assertInstanceOf(ServiceInvocationException.class, cluster.failure(proxy(1).cancelAll()));
+        assertHealthy();
+    }
+
+    @Test
+    void the_pause_stays_short_while_no_replica_serves() {
+        Warehouse only = new Warehouse(100);
+        only.fatalQuantity = 7;
+        start(0, only);
+
+        for (int failures = 0; failures < 8; failures++) {
+            cluster.failure(proxy(1).reserve(7));
+            cluster.tick(2);
+
+            assertHealthy();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"active", "hot-standby"})
+    void callers_get_an_outcome_when_the_last_object_is_withdrawn_permanently(String with) {
+        algorithm = with;
+        Registration only = start(0, new Warehouse(100));
+        CompletableFuture<Boolean> order = proxy(1).reserve(1);
+        cluster.orderNext();
+
+        only.close();
+        cluster.settle();
+        cluster.tick(1);
+
+        assertInstanceOf(OutcomeUnknownException.class, cluster.failure(order));
+    }
+
+    @Test
+    void calls_stop_waiting_for_the_local_object_when_another_replica_serves() {
+        start(1, new Warehouse(100)).close();
+        cluster.settle();
+        cluster.at(0).replicate(Inventory.class, NAME, new Warehouse(100)).active();
+        CompletableFuture<Boolean> order = proxy(0).reserve(1);
+
+        cluster.at(1).replicate(Inventory.class, NAME, new Warehouse(100)).active();
+        settleWithoutFirstObject();
+        cluster.nodes.get(0).callbacks().forEach(Runnable::run);
+
+        assertTrue(order.getNow(false));
+    }
+
+    @Test
+    void a_failed_object_does_not_found_a_removed_service_with_its_damaged_state() {
+        Warehouse only = new Warehouse(100);
+        only.fatalQuantity = 7;
+        start(0, only);
+        cluster.failure(proxy(1).reserve(7));
+
+        cluster.settled(cluster.at(1).remove(NAME));
+        cluster.tick(5);
+
+        assertCondition(0, Kind.MODEL_FAILED, "register a new object");
+        assertInstanceOf(NotExecutedException.class, cluster.failure(proxy(1).reserved()));
     }
 }

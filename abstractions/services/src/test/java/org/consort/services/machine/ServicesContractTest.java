@@ -66,6 +66,7 @@ class ServicesContractTest extends AbstractionContract {
             case 10 -> EntryCodec.checkpoint(name, random.any());
             case 11 -> EntryCodec.checkpointFailed(name, generation, random.chance(0.5) ? "why" : "", index);
             case 12 -> EntryCodec.leave(random.chance(0.2));
+            case 13 -> EntryCodec.size(name, generation, random.below(2) * index, random.below(1 << 24));
             default ->
                 EntryCodec.call(
                         random.any(),

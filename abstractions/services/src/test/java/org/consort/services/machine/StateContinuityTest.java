@@ -140,6 +140,28 @@ class StateContinuityTest {
     }
 
     @Test
+    void a_primary_takes_over_the_outcome_that_it_had_sent_before_an_update() {
+        cluster.at(0).replicate(NotesService.class, "s", notes).hotStandby();
+        cluster.settle();
+        Cluster.Node primary = cluster.nodes.get(0);
+        var call = cluster.at(1).proxy(NotesService.class, "s").addLater("a");
+        cluster.orderNext();
+        primary.rejects = true;
+        primary.settle();
+        notes.mark = " again";
+
+        cluster.replace(
+                0,
+                next -> next.services()
+                        .replicate(NotesService.class, "s", notes)
+                        .hotStandby());
+        cluster.nodes.get(0).settle();
+
+        assertEquals(1, cluster.settled(call));
+        assertEquals(List.of("a"), notes.texts);
+    }
+
+    @Test
     void another_object_loads_the_state_after_an_update() {
         replicate(0, NotesService.class, notes);
         add("kept");

@@ -131,6 +131,20 @@ class StateSizeTest extends InventoryFixture {
     }
 
     @Test
+    void a_few_small_calls_that_add_much_state_are_a_condition_before_the_limit() {
+        cluster.stateLimitBytes = 48L * MIB;
+        start(0, withPiecesOf(MIB));
+        start(1, withPiecesOf(MIB));
+
+        for (int second = 0; second < 6; second++) {
+            reserve(5, 1);
+            cluster.tick(2);
+        }
+
+        assertCondition(2, Kind.STORE_NEARLY_FULL, "leaves 32 MiB");
+    }
+
+    @Test
     void a_state_above_the_limit_stops_growing_and_can_be_read_and_cleaned() {
         cluster.stateLimitBytes = 12L * MIB;
         Warehouse object = withPiecesOf(8 << 10);

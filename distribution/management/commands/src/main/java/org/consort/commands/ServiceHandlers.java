@@ -38,7 +38,7 @@ final class ServiceHandlers {
                                 "POST ~/service-checkpoints/{NAME}")
                         .prints(columns),
                 new Command(
-                                "service accept-replay NAME [--force]",
+                                "service accept NAME [--force]",
                                 "Let this node's replica serve although its replay differs",
                                 "POST ~/service-replays/{NAME}")
                         .destroys("the results that callers of '{NAME}' got since its last checkpoint")

@@ -1,0 +1,168 @@
+package org.consort.services.machine;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
+import org.consort.ConsortException;
+import org.consort.Delivery;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.OutcomeUnknownException;
+import org.consort.spi.model.Entry;
+
+/** Takes the requests of this node's callers to the log or to an object, and completes their futures. Any thread. */
+final class CallRouter {
+
+    private final ServicesStateMachine machine;
+    private final LocalRegistry registry;
+    private final ReadOnlyCalls reads;
+
+    /** The requests that wait for the group's thread, which drops them if the state machine stops. */
+    private final Set<PendingCall> localRequests = ConcurrentHashMap.newKeySet();
+
+    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+
+    CallRouter(ServicesStateMachine machine, LocalRegistry registry) {
+        this.machine = machine;
+        this.registry = registry;
+        this.reads = new ReadOnlyCalls(machine);
+    }
+
+    ReadOnlyCalls reads() {
+        return reads;
+    }
+
+    /** Takes over the caller of an entry, if the caller is at this member. Group's thread. */
+    Optional<PendingCall> caller(Entry entry, long token) {
+        return entry.isLocal() ? registry.callers().take(token) : Optional.empty();
+    }
+
+    /** Asks for a checkpoint. */
+    void checkpoint(PendingCall caller) {
+        order(caller, token -> EntryCodec.checkpoint(caller.service(), token));
+    }
+
+    /** See {@link org.consort.service.Services#acceptReplay}. */
+    void acceptReplay(PendingCall caller) {
+        localRequests.add(caller);
+        machine.context().execute(() -> {
+            if (!localRequests.remove(caller)) {
+                return;
+            } else if (machine.service(caller.service()).isPresent()
+                    && machine.localReplica(caller.service()).acceptReplay()) {
+                answer(caller, new byte[0]);
+            } else {
+                fail(
+                        caller,
+                        new NotExecutedException(
+                                Outcome.Reason.REFUSED,
+                                "this node has no object of service '" + caller.service()
+                                        + "' that is waiting because its replay differs"));
+            }
+        });
+        if (stopped.isDone()) {
+            failLocalRequests();
+        }
+    }
+
+    private void failLocalRequests() {
+        for (PendingCall caller : localRequests) {
+            if (localRequests.remove(caller)) {
+                fail(caller, new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "this member has stopped"));
+            }
+        }
+    }
+
+    /** Submits a call. If no object serves, but one of this node is about to, the call waits for that. */
+    void submit(PendingCall caller, String encoding, byte[] request) {
+        Optional<RegisteredObject> awaited =
+                registry.registered(caller.service()).filter(RegisteredObject::isAwaited);
+        if (awaited.isEmpty()) {
+            route(caller, encoding, request);
+        } else if (!awaited.get().whenLive(() -> route(caller, encoding, request), stopped)) {
+            fail(
+                    caller,
+                    new NotExecutedException(
+                            Outcome.Reason.BUSY,
+                            "too many calls are waiting for service '" + caller.service()
+                                    + "' to become ready; try again later"));
+        }
+    }
+
+    private void route(PendingCall caller, String encoding, byte[] request) {
+        Runnable throughLog = () -> order(caller, token -> EntryCodec.call(token, caller, encoding, request));
+        boolean isRead = reads.call(
+                caller,
+                encoding,
+                request,
+                result -> result.ifPresentOrElse(bytes -> answer(caller, ServiceOperation.copy(bytes)), throughLog));
+        if (!isRead) {
+            throughLog.run();
+        }
+    }
+
+    private void order(PendingCall caller, LongFunction<ByteBuffer> entry) {
+        long token = registry.callers().add(caller);
+        machine.context()
+                .submit(entry.apply(token), Delivery.ATOMIC)
+                // If the call is in the log, the state machine has taken over the pending call.
+                .thenAccept(outcome -> registry.callers()
+                        .take(token)
+                        .ifPresent(left -> left.result().completeExceptionally(failure(outcome))));
+    }
+
+    private ConsortException failure(Outcome<ByteBuffer> outcome) {
+        if (outcome instanceof Outcome.NotExecuted<?> no) {
+            registry.counters().refused.increment();
+            return no.exception();
+        }
+        registry.counters().unknown.increment();
+        return outcome instanceof Outcome.Unknown<?> unknown
+                ? unknown.exception()
+                : new OutcomeUnknownException(outcome.toString());
+    }
+
+    void refuse(Optional<PendingCall> caller, EntryCodec.Refusal why) {
+        caller.ifPresent(waiting -> fail(waiting, new NotExecutedException(why.reason(), why.detail())));
+    }
+
+    /** Completes a call. */
+    void answer(PendingCall caller, byte[] result) {
+        run(caller, () -> caller.result().complete(ByteBuffer.wrap(result)));
+    }
+
+    /** Ends a repeated call. */
+    void resultUnknown(PendingCall caller) {
+        fail(
+                caller,
+                new OutcomeUnknownException(
+                        "a call with this ID was accepted before. It is still running, or its result is no longer kept. Do not repeat it with a new ID"));
+    }
+
+    void fail(PendingCall caller, ConsortException failure) {
+        if (failure instanceof NotExecutedException) {
+            registry.counters().refused.increment();
+        } else {
+            registry.counters().unknown.increment();
+        }
+        run(caller, () -> caller.result().completeExceptionally(failure));
+    }
+
+    private void run(PendingCall caller, Runnable telling) {
+        if (caller.blocks()) {
+            telling.run();
+        } else {
+            machine.context().complete(telling);
+        }
+    }
+
+    /** The state machine stops. Group's thread. */
+    void stop() {
+        stopped.complete(true);
+        reads.stop();
+        failLocalRequests();
+    }
+}

@@ -1,0 +1,217 @@
+package org.consort.services.machine;
+
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.consort.ConsortException;
+import org.consort.MemberId;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.service.ServiceInfo.Role;
+import org.consort.services.machine.EntryCodec.Refusal;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+
+/**
+ * When one service needs a checkpoint, who may write it, and who waits for it. {@link CheckpointWriter} does this
+ * member's part. Group's thread, except where a method says otherwise.
+ */
+final class Checkpoints {
+
+    private final ReplicatedService service;
+    private final ServicesStateMachine machine;
+    private final ServiceState state;
+    private final Replicas replicas;
+
+    // Replicated state.
+    private final CheckpointFailures failures = new CheckpointFailures();
+
+    /** A checkpoint is due until there is a checkpoint through this index. */
+    private long requestedIndex;
+
+    // Local to this member.
+    private final NavigableMap<Long, PendingCall> callers = new TreeMap<>();
+    private boolean isAwaitedByReplica;
+    private long chargedBytes;
+    private volatile long publishedIndex;
+    private volatile long publishedLimitBytes;
+
+    Checkpoints(ReplicatedService service) {
+        this.service = service;
+        this.machine = service.machine();
+        this.state = service.state();
+        this.replicas = service.replicas();
+    }
+
+    CheckpointFailures failures() {
+        return failures;
+    }
+
+    // ---- who wants a checkpoint
+
+    /** Makes a checkpoint due that includes everything up to now. */
+    void request() {
+        requestedIndex = machine.index();
+    }
+
+    /** Makes a checkpoint due, unless the last checkpoint includes all calls. */
+    void requestForCalls() {
+        if (state.hasCallsBefore(Long.MAX_VALUE)) {
+            request();
+            service.local().advanceCheckpoint();
+        }
+    }
+
+    /** A user has asked for a checkpoint. The caller is present if it is at this member. */
+    void requestForUser(Optional<PendingCall> caller) {
+        if (!service.descriptor().stateful()) {
+            caller.ifPresent(waiting -> machine.router().answer(waiting, new byte[0]));
+            return;
+        } else if (!service.serving().isEmpty()) {
+            request();
+            failures.renew();
+        }
+        caller.ifPresent(waiting -> callers.put(machine.index(), waiting));
+        service.settle();
+    }
+
+    /** Whether a serving replica, or the founder of the service, should save its state now. */
+    boolean isDue() {
+        boolean isWanted = isAwaitedByReplica
+                || requestedIndex > state.checkpoint().through()
+                || !failures.reason().isEmpty()
+                || state.isCheckpointDue(budgetBytes());
+        return isWanted && service.descriptor().stateful() && state.incoming().isEmpty() && !replicas.has(Role.SAVING);
+    }
+
+    /** Whether some replica has a checkpoint to write, or has not yet failed to save its state. */
+    boolean isPossible() {
+        return replicas.has(Role.SAVING) || failures.count() < service.serving().size();
+    }
+
+    /** The members that may write the next checkpoint, in the order in which they try. */
+    List<MemberId> writers() {
+        return state.hasCheckpoint()
+                ? service.serving()
+                : replicas.with(Role.LOADING).stream()
+                        .limit(1)
+                        .map(Replica::member)
+                        .toList();
+    }
+
+    // ---- log events
+
+    void chunk(MemberId writer, CheckpointChunk chunk) {
+        Optional<Role> role = replicas.of(writer).map(Replica::role);
+        boolean isValid = role.isPresent()
+                && service.descriptor().stateful()
+                && (role.get() != Role.LOADING || !state.hasCheckpoint())
+                && chunk.through() < machine.index()
+                && service.votes().isConfirmedThrough(chunk.through());
+        if (isValid && state.receive(writer, chunk, role.get() == Role.SAVING)) {
+            machine.counters().checkpoints.increment();
+            failures.clear();
+            service.settle();
+        } else {
+            service.local().reconcile();
+        }
+    }
+
+    /** See {@link EntryCodec#checkpointFailed}. */
+    void failed(MemberId writer, String reason, long sizeBytes) {
+        state.abandonIncoming(writer::equals);
+        if (!reason.isEmpty()) {
+            failures.add(reason);
+        }
+        if (sizeBytes > 0) {
+            state.measured(sizeBytes, state.operationCount());
+        }
+        service.settle();
+    }
+
+    /** See {@link EntryCodec#size}. */
+    void measured(long checkpoint, long sizeBytes) {
+        if (checkpoint == state.checkpoint().through()) {
+            state.measured(sizeBytes, state.operationCount());
+            service.local().advanceCheckpoint();
+        }
+    }
+
+    /** The replicas or the checkpoint have changed. Ends the waits for a checkpoint that is there, or can't come. */
+    void settle() {
+        state.abandonIncoming(writer -> replicas.of(writer).isEmpty());
+        for (Replica replica : replicas.with(Role.LOADING)) {
+            if (state.hasCheckpoint() && (state.checkpoint().through() >= replica.since() || !isPossible())) {
+                replicas.put(replica.withRole(Role.LOADING, replica.since()));
+            }
+        }
+        isAwaitedByReplica = replicas.all().stream().anyMatch(Replica::awaitsCheckpoint);
+        charge();
+        publishedIndex = state.checkpoint().through();
+        publishedLimitBytes = limitBytes();
+        answerCallers();
+    }
+
+    private void answerCallers() {
+        Map<Long, PendingCall> satisfied = callers.headMap(state.checkpoint().through(), true);
+        satisfied.values().forEach(caller -> machine.router().answer(caller, new byte[0]));
+        satisfied.clear();
+        if (!callers.isEmpty() && failures.count() >= service.serving().size()) {
+            Refusal why = service.serving().isEmpty()
+                    ? service.whyNotServing()
+                    : new Refusal(
+                            Outcome.Reason.REFUSED,
+                            "service '" + service.name() + "': "
+                                    + ServiceConditions.whyNoCheckpoint(failures.reason()));
+            failCallers(new NotExecutedException(why.reason(), why.detail()));
+        }
+    }
+
+    void failCallers(ConsortException failure) {
+        callers.values().forEach(caller -> machine.router().fail(caller, failure));
+        callers.clear();
+    }
+
+    // ---- memory
+
+    /** Reports the present size of the state to the memory budget. */
+    void charge() {
+        charge(state.chargedBytes());
+    }
+
+    /** Returns the service's part of the memory budget. */
+    void releaseMemory() {
+        charge(0);
+    }
+
+    private void charge(long bytes) {
+        machine.memory().charge(bytes - chargedBytes);
+        chargedBytes = bytes;
+    }
+
+    /** How large the state may become. */
+    long budgetBytes() {
+        return machine.memory().limitBytes(chargedBytes);
+    }
+
+    /** How large the next checkpoint may be. A state that has not grown can be saved even if the budget is full. */
+    long limitBytes() {
+        return Math.max(budgetBytes(), state.checkpoint().sizeBytes() + Limits.CHUNK_BYTES);
+    }
+
+    /** Has an object save its last checkpoint; see {@link ObjectExecutor#saveAtClose}. Any thread. */
+    Optional<ObjectExecutor.Saved> saveAtClose(ObjectExecutor executor) {
+        return executor.saveAtClose(publishedIndex, publishedLimitBytes);
+    }
+
+    void save(ByteWriter out) {
+        failures.save(out.putLong(requestedIndex));
+    }
+
+    void restore(ByteReader in) {
+        requestedIndex = in.getLong();
+        failures.restore(in);
+    }
+}
