@@ -1,13 +1,12 @@
 package org.consort.objects;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
@@ -25,13 +24,14 @@ import org.consort.database.LockRequest;
  * }
  * }</pre>
  *
- * <p>The lock belongs to a thread, and is reentrant. It is fair: members take turns in the order of the group's log,
- * and the threads of a member get it in the order of their calls. Any number of threads may wait. A member queues again
- * if it rejoins or updates the database's bundle. The lock is released when its member crashes, leaves or is excluded,
- * but not when its thread ends. Deadlocks between locks are not detected.
+ * <p>The lock belongs to a thread, and is reentrant. It is fair: requests are served in the order of the group's log.
+ * Any number of threads may wait. A request queues again if its member rejoins or updates the database's bundle. The
+ * lock is released when its member crashes, leaves or is excluded, but not when its thread ends. Deadlocks between
+ * locks are not detected.
  *
- * <p>A group has at most 16,384 locks that are held or requested. Each holder counts, also of a read lock. All threads
- * of a member that wait for the same lock count as one request, or as up to 16 if they are readers.
+ * <p>A group has at most 16,384 locks that are held or requested. Each holder counts, also of a read lock. So does each
+ * waiting thread, but only up to 512 of a member for one lock, and fewer if many wait for other locks or the group has
+ * more than eight members. Further threads queue on their member, and ask the group in the order of their calls.
  *
  * <p>After the lease is lost, {@link #unlock} and attempts to lock again throw {@link LockLostException}, until the
  * thread has unlocked as often as it had locked. The {@linkplain org.consort.objects package} describes threads,
@@ -105,11 +105,18 @@ public final class DistributedLock implements Lock {
     }
 
     private Optional<Lease> acquireInTurn(Lease.Target target, Deadline deadline) {
-        Supplier<Optional<Lease>> ask = () -> Lease.acquire(target, deadline);
-        return table.session()
-                .inTurn(List.of(table.name(), id.key()), !id.isExclusive(), deadline, () -> Optional.of(ask.get()))
-                // A short timeout may end before the turn comes, although the lock is free. That attempt does not wait.
-                .orElseGet(() -> deadline.withGrace().isOver() ? Optional.empty() : ask.get());
+        Threads.checkMayWait();
+        Session session = table.session();
+        CompletableFuture<Void> admitted = new CompletableFuture<>();
+        try {
+            session.lockQueues().add(id.key(), admitted);
+            // A short timeout may end in the queue, although the lock is free. That attempt does not wait.
+            return session.await(admitted, deadline) || !deadline.withGrace().isOver()
+                    ? Lease.acquire(target, deadline)
+                    : Optional.empty();
+        } finally {
+            session.lockQueues().remove(id.key(), admitted);
+        }
     }
 
     private LockRequest request() {

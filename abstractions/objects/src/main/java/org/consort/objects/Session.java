@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNull;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,8 +55,9 @@ final class Session {
     private final Database database;
     private final long leaseNanos;
     private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
-    private final Map<Object, LocalQueue> queues = new ConcurrentHashMap<>();
+    private final Map<Object, Deque<CompletableFuture<Void>>> queues = new ConcurrentHashMap<>();
     private final AsyncWrites asyncWrites = new AsyncWrites();
+    private final LockQueues lockQueues;
     private final AtomicBoolean isTicking = new AtomicBoolean();
 
     /** This node was a member at this time, or later. */
@@ -65,7 +68,7 @@ final class Session {
     private Session(Group group) {
         this.group = group;
         this.database = group.get(Database.class);
-
+        this.lockQueues = new LockQueues(this::members);
         this.leaseNanos = group.status().suspicionTimeout().toNanos() / 4 * 3;
         this.confirmedNanos = new AtomicLong(System.nanoTime() - leaseNanos);
     }
@@ -96,6 +99,18 @@ final class Session {
 
     AsyncWrites asyncWrites() {
         return asyncWrites;
+    }
+
+    LockQueues lockQueues() {
+        return lockQueues;
+    }
+
+    private int members() {
+        try {
+            return group.view().members().size();
+        } catch (IllegalStateException notJoinedYet) {
+            return 1;
+        }
     }
 
     boolean hasLeft() {
@@ -231,26 +246,26 @@ final class Session {
      * deadline passes first.
      */
     <T> Optional<T> inTurn(Object key, Deadline deadline, Supplier<Optional<T>> action) {
-        return inTurn(key, false, deadline, action);
-    }
-
-    /** @param isShared whether the action may run together with the shared actions directly before it */
-    <T> Optional<T> inTurn(Object key, boolean isShared, Deadline deadline, Supplier<Optional<T>> action) {
         Threads.checkMayWait();
         CompletableFuture<Void> turn = new CompletableFuture<>();
+        changeQueue(key, queue -> queue.add(turn));
         try {
-            changeQueue(key, queue -> queue.add(turn, isShared));
             return await(turn, deadline) ? action.get() : Optional.empty();
         } finally {
             changeQueue(key, queue -> queue.remove(turn));
         }
     }
 
-    private void changeQueue(Object key, Consumer<LocalQueue> change) {
+    /** Afterwards, the first in the queue has the turn. */
+    private void changeQueue(Object key, Consumer<Deque<CompletableFuture<Void>>> change) {
         queues.compute(key, (same, old) -> {
-            LocalQueue queue = old == null ? new LocalQueue() : old;
+            Deque<CompletableFuture<Void>> queue = old == null ? new ArrayDeque<>() : old;
             change.accept(queue);
-            return queue.isEmpty() ? null : queue;
+            if (queue.isEmpty()) {
+                return null;
+            }
+            queue.getFirst().complete(null);
+            return queue;
         });
     }
 

@@ -342,42 +342,37 @@ class DistributedLockTest {
     }
 
     @Test
-    void local_threads_wait_in_order_behind_one_request_and_may_give_up() throws InterruptedException {
+    void a_waiting_thread_keeps_its_place_when_an_earlier_thread_of_its_node_gives_up() {
         lock("a").lock();
         List<Caller<Long>> waiters = new ArrayList<>();
-        for (int i = 0; i < 6; i++) {
-            waiters.add(parked(lockAndUnlock("b")));
+        for (String member : List.of("b", "b", "c")) {
+            waiters.add(lockAndUnlock(member));
+            Caller.awaitLocks(consort.group("a"), 1 + waiters.size());
         }
-        Caller.awaitLocks(consort.group("b"), 2);
-        assertFalse(lock("b").tryLock());
-        assertFalse(lock("b").tryLock(10, TimeUnit.MILLISECONDS));
-        // The first of them has sent the request.
-        for (Caller<Long> leaving : List.of(waiters.remove(3), waiters.remove(0))) {
-            leaving.thread().interrupt();
-            assertInstanceOf(InterruptedException.class, leaving.failure());
-        }
+        waiters.get(0).thread().interrupt();
+        assertInstanceOf(InterruptedException.class, waiters.get(0).failure());
 
         lock("a").unlock();
 
-        List<Long> tokens = waiters.stream().map(Caller::join).toList();
-        assertEquals(tokens.stream().sorted().toList(), tokens);
+        assertTrue(waiters.get(1).join() < waiters.get(2).join());
     }
 
     @Test
-    void only_some_local_readers_wait_in_the_group_and_all_hold_the_lock_together() {
-        int count = LocalQueue.SHARED_TURNS + 4;
-        Phaser allHold = new Phaser(count);
+    void hundreds_of_local_readers_wait_in_the_group_and_the_others_on_their_node() {
+        int inGroup = LockQueues.NODE_REQUESTS / 2;
+        Phaser allHold = new Phaser(inGroup + 4);
         Lock readLock = pair("b").readLock();
         lock("a").lock();
-        List<Caller<Boolean>> readers = Stream.generate(() -> parked(Caller.start(ThreadKind.PLAIN, () -> {
+        List<Caller<Boolean>> readers = Stream.generate(() -> Caller.start(ThreadKind.PLAIN, () -> {
                     readLock.lock();
                     allHold.arriveAndAwaitAdvance();
                     readLock.unlock();
                     return true;
-                })))
-                .limit(count)
+                }))
+                .limit(inGroup + 4)
                 .toList();
-        Caller.awaitLocks(consort.group("b"), 1 + LocalQueue.SHARED_TURNS);
+        readers.forEach(DistributedLockTest::awaitParked);
+        Caller.awaitLocks(consort.group("b"), 1 + inGroup);
 
         lock("a").unlock();
 
@@ -385,20 +380,17 @@ class DistributedLockTest {
     }
 
     @Test
-    void try_lock_gets_a_free_lock_although_another_local_thread_has_the_turn() {
+    void try_lock_gets_a_free_lock_although_other_local_threads_have_all_requests() {
         Session session = Session.of(consort.group("a"));
-        Lock readLock = pair("a").readLock();
+        for (int i = 0; i < LockQueues.NODE_REQUESTS; i++) {
+            session.lockQueues().add(Key.of("x"), new CompletableFuture<>());
+        }
 
-        Optional<Boolean> isFree = session.inTurn(
-                List.of("objects.locks", Key.of("x")), Deadline.forRequest(), () -> Optional.of(isFree(readLock)));
-
-        assertEquals(Optional.of(true), isFree);
+        assertTrue(isFree(DistributedReadWriteLock.of(session.group(), "x").readLock()));
     }
 
-    /** Waits until a caller is in the queue of its node. */
-    private static <T> Caller<T> parked(Caller<T> caller) {
+    private static void awaitParked(Caller<?> caller) {
         Await.real(30_000).until("it waits", () -> caller.thread().getState() == Thread.State.TIMED_WAITING);
-        return caller;
     }
 
     private DistributedMap<String, String> map(String member) {
