@@ -17,12 +17,16 @@ import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
+import org.consort.database.Key;
 import org.consort.database.Row;
 import org.consort.spi.CallbackFuture;
 
 /**
  * The asynchronous writes of a session. Each table has a queue, and one {@link WriteBatch} of that queue is in progress
  * at a time. So a write that must be sent again, because the group was busy or the table was missing, is not overtaken.
+ *
+ * <p>A write that has to wait for the {@linkplain Turns turn} of its row moves to a queue of that row, and later writes
+ * to the row follow it there. The writes to other rows continue, since the holder of the turn may be waiting for them.
  * Thread-safe.
  */
 final class AsyncWrites {
@@ -38,8 +42,11 @@ final class AsyncWrites {
     /** Guards {@link #queues}. */
     private final Lock lock = new ReentrantLock();
 
-    /** By the name of the table. A table has an entry for as long as a task sends its writes. */
-    private final Map<String, Deque<Pending<?>>> queues = new HashMap<>();
+    /** A queue exists for as long as a task sends its writes. */
+    private final Map<QueueId, Deque<Pending<?>>> queues = new HashMap<>();
+
+    /** @param row empty for the queue of the whole table */
+    private record QueueId(String table, Optional<Key> row) {}
 
     private record Pending<T>(
             Table table,
@@ -51,6 +58,10 @@ final class AsyncWrites {
 
         int bytes() {
             return WRITE_BYTES + write.bytes();
+        }
+
+        QueueId rowQueue() {
+            return new QueueId(table.name(), Optional.of(write.key()));
         }
 
         void complete(Outcome<Optional<Row>> outcome) {
@@ -77,17 +88,32 @@ final class AsyncWrites {
                     "the unfinished asynchronous writes of this node take " + (LIMIT_BYTES >> 20)
                             + " MiB: wait for some of their futures before you write more"));
         }
+        add(new QueueId(table.name(), Optional.empty()), pending);
+        return pending.future();
+    }
+
+    private void add(QueueId id, Pending<?> pending) {
         lock.lock();
         try {
-            boolean isIdle = !queues.containsKey(table.name());
-            queues.computeIfAbsent(table.name(), name -> new ArrayDeque<>()).add(pending);
+            boolean isIdle = !queues.containsKey(id);
+            queues.computeIfAbsent(id, same -> new ArrayDeque<>()).add(pending);
             if (isIdle) {
-                sendSoon(table.name());
+                sendSoon(id);
             }
         } finally {
             lock.unlock();
         }
-        return pending.future();
+    }
+
+    /** Adds a write to the queue of its row. Returns false if the row has none. */
+    private boolean tryAddToRowQueue(Pending<?> pending) {
+        lock.lock();
+        try {
+            Deque<Pending<?>> queue = queues.get(pending.rowQueue());
+            return queue != null && queue.add(pending);
+        } finally {
+            lock.unlock();
+        }
     }
 
     private boolean reserve(Pending<?> pending) {
@@ -109,25 +135,25 @@ final class AsyncWrites {
         }
     }
 
-    private void sendSoon(String table) {
-        ListenerPool.WRITERS.execute(() -> take(table).ifPresent(writes -> {
+    private void sendSoon(QueueId id) {
+        ListenerPool.WRITERS.execute(() -> take(id).ifPresent(writes -> {
             try {
                 while (!writes.isEmpty()) {
-                    sendBatch(writes);
+                    sendBatch(writes, id.row().isPresent());
                 }
             } finally {
-                sendSoon(table);
+                sendSoon(id);
             }
         }));
     }
 
-    /** Takes all waiting writes of a table. If there are none, the next write starts another task. */
-    private Optional<Deque<Pending<?>>> take(String table) {
+    /** Takes all writes of a queue. If there are none, it removes the queue. */
+    private Optional<Deque<Pending<?>>> take(QueueId id) {
         lock.lock();
         try {
             Optional<Deque<Pending<?>>> writes =
-                    Optional.ofNullable(queues.remove(table)).filter(queue -> !queue.isEmpty());
-            writes.ifPresent(taken -> queues.put(table, new ArrayDeque<>()));
+                    Optional.ofNullable(queues.remove(id)).filter(queue -> !queue.isEmpty());
+            writes.ifPresent(taken -> queues.put(id, new ArrayDeque<>()));
             return writes;
         } finally {
             lock.unlock();
@@ -135,12 +161,16 @@ final class AsyncWrites {
     }
 
     /** Removes the first writes, as many as fit into a batch, and sends them. */
-    private void sendBatch(Deque<Pending<?>> writes) {
+    private void sendBatch(Deque<Pending<?>> writes, boolean isRowQueue) {
         // Views with different fences have different tables.
         Table table = writes.getFirst().table();
         WriteBatch batch = new WriteBatch(table);
         Deque<Pending<?>> sent = new ArrayDeque<>();
         while (!writes.isEmpty() && writes.getFirst().table().equals(table)) {
+            if (!isRowQueue && tryAddToRowQueue(writes.getFirst())) {
+                writes.removeFirst();
+                continue;
+            }
             Optional<Throwable> refusal = refusal(writes.getFirst());
             if (refusal.isPresent()) {
                 fail(writes.removeFirst(), refusal.get());
@@ -151,9 +181,19 @@ final class AsyncWrites {
             }
         }
         try {
-            batch.send(outcomes -> complete(sent, outcomes));
+            if (isRowQueue) {
+                batch.send(outcomes -> complete(sent, outcomes));
+            } else {
+                batch.sendWithoutWaiting(outcomes -> complete(sent, outcomes));
+            }
         } catch (RuntimeException | Error e) {
             sent.forEach(pending -> fail(pending, new OutcomeUnknownException("the write failed: " + e, e)));
+            return;
+        }
+        if (!sent.isEmpty()) {
+            Pending<?> waiting = sent.removeFirst();
+            add(waiting.rowQueue(), waiting);
+            sent.descendingIterator().forEachRemaining(writes::addFirst);
         }
     }
 

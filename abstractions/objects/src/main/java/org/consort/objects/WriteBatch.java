@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.consort.ConsortException;
 import org.consort.Outcome;
 import org.consort.database.CommitResult;
+import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
@@ -124,15 +125,25 @@ final class WriteBatch {
      */
     void send(Consumer<List<Outcome<Optional<Row>>>> receiver) {
         if (!writes.isEmpty()) {
-            send(writes, receiver);
+            send(writes, true, receiver);
         }
     }
 
-    private void send(List<Write> part, Consumer<List<Outcome<Optional<Row>>>> receiver) {
-        Outcome<CommitResult> outcome = submit(part);
+    /** Like {@link #send}, but stops at the first write that would wait for its turn. That write has no outcome. */
+    void sendWithoutWaiting(Consumer<List<Outcome<Optional<Row>>>> receiver) {
+        if (!writes.isEmpty()) {
+            send(writes, false, receiver);
+        }
+    }
+
+    /** Returns whether all writes have an outcome. */
+    private boolean send(List<Write> part, boolean waits, Consumer<List<Outcome<Optional<Row>>>> receiver) {
+        Outcome<CommitResult> outcome = submit(part, waits);
         if (part.size() > 1 && mayFailInPart(outcome)) {
-            send(part.subList(0, part.size() / 2), receiver);
-            send(part.subList(part.size() / 2, part.size()), receiver);
+            return send(part.subList(0, part.size() / 2), waits, receiver)
+                    && send(part.subList(part.size() / 2, part.size()), waits, receiver);
+        } else if (!waits && outcome.isRejected(DatabaseError.LOCKED)) {
+            return false;
         } else if (outcome.isDone() && !outcome.orThrow().rows().isEmpty()) {
             receiver.accept(IntStream.range(0, part.size())
                     .mapToObj(i -> outcome.map(result -> result.rows().get(i)))
@@ -140,6 +151,7 @@ final class WriteBatch {
         } else {
             receiver.accept(Collections.nCopies(part.size(), outcome.map(result -> Optional.empty())));
         }
+        return true;
     }
 
     /** Whether a transaction had no effect, for a reason that may not apply to all of its writes. */
@@ -149,9 +161,9 @@ final class WriteBatch {
     }
 
     /** A batch yields to the turns of its rows. Only a single write waits for its turn. */
-    private Outcome<CommitResult> submit(List<Write> part) {
+    private Outcome<CommitResult> submit(List<Write> part, boolean waits) {
         try {
-            if (part.size() == 1) {
+            if (waits && part.size() == 1) {
                 return new Turns(table, part.get(0).key()).write(part.get(0).steps());
             }
             List<TransactionStep> all = new ArrayList<>();

@@ -15,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -27,6 +28,7 @@ import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
+import org.consort.database.Transaction;
 import org.consort.junit.ConsortExtension;
 import org.consort.spi.ThreadRole;
 import org.consort.testkit.transport.Await;
@@ -50,13 +52,16 @@ class AsyncWritesTest {
         map = DistributedMap.of(group, "m", String.class, Integer.class);
     }
 
-    /** Makes all later asynchronous writes to the map wait, until the returned turn is released. */
-    private LockHandle holdBackWrites() {
+    /** Makes all later asynchronous writes to the map wait, until the returned future is completed. */
+    private CompletableFuture<Void> holdBackWrites() {
         map.put("first", 0);
-        LockHandle turn = database.acquireTurn(LockRequest.exclusive("map.m", Key.of("first")))
-                .join();
-        map.removeAsync("first");
-        return turn;
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        Table table = Table.of(group, "map.m");
+        Key key = Key.of("first");
+        var write = new WriteBatch.Write(
+                key, Transaction.builder().get(table.name(), key).delete(table.name(), key), 0);
+        table.session().asyncWrites().submit(table, write, gate::join, row -> row);
+        return gate;
     }
 
     private static Throwable failure(CompletableFuture<?> future) {
@@ -91,10 +96,10 @@ class AsyncWritesTest {
 
     @Test
     void waiting_writes_share_an_entry_of_the_log() {
-        LockHandle turn = holdBackWrites();
+        var gate = holdBackWrites();
         var futures =
                 IntStream.range(0, 100).mapToObj(i -> map.putAsync("k" + i, i)).toList();
-        database.unlock(turn).join();
+        gate.complete(null);
         futures.forEach(CompletableFuture::join);
 
         long revisions = IntStream.range(0, 100)
@@ -102,8 +107,29 @@ class AsyncWritesTest {
                         database.get("map.m", Key.of("k" + i)).orElseThrow().revision())
                 .distinct()
                 .count();
-        // The batch that met the turn was halved until the first write was alone.
-        assertTrue(revisions <= 8, revisions + " revisions");
+        // Some may have been taken together with the first write.
+        assertTrue(revisions <= 2, revisions + " revisions");
+    }
+
+    @Test
+    void writes_that_wait_for_a_turn_keep_their_order_and_do_not_delay_other_keys() throws Exception {
+        map.put("k", 0);
+        LockHandle turn = database.acquireTurn(LockRequest.exclusive("map.m", Key.of("k")))
+                .join();
+        List<CompletableFuture<Optional<Integer>>> waiting = new ArrayList<>();
+        for (int i = 1; i <= 20; i++) {
+            waiting.add(map.putAsync("k", i));
+            map.putAsync("other", i);
+        }
+
+        assertEquals(Optional.of(20), map.removeAsync("other").get(30, TimeUnit.SECONDS));
+        assertEquals(0, map.get("k"));
+
+        database.unlock(turn).join();
+        IntStream.rangeClosed(21, 40).forEach(i -> waiting.add(map.putAsync("k", i)));
+        assertEquals(
+                IntStream.range(0, 40).mapToObj(Optional::of).toList(),
+                waiting.stream().map(CompletableFuture::join).toList());
     }
 
     @Test
@@ -127,13 +153,13 @@ class AsyncWritesTest {
         DistributedLock lock = DistributedLock.of(group, "x");
         lock.lock();
         map.put("kept", 0);
-        LockHandle turn = holdBackWrites();
+        var gate = holdBackWrites();
         var fenced = map.fencedBy(lock.lease()).putAsync("fenced", 1);
         var otherKey = DistributedMap.of(group, "m", Long.class, Integer.class).putAsync(1L, 2);
         var expiring = map.withTimeToLive(Duration.ofMillis(1)).putAsync("expiring", 3);
         lock.unlock();
 
-        database.unlock(turn).join();
+        gate.complete(null);
 
         assertTrue(Outcome.of(fenced).join().isRejected(DatabaseError.STALE_TOKEN));
         assertInstanceOf(IllegalArgumentException.class, failure(otherKey));
@@ -144,7 +170,7 @@ class AsyncWritesTest {
 
     @Test
     void a_stage_may_wait_for_a_later_write_of_the_same_batch() {
-        LockHandle turn = holdBackWrites();
+        var gate = holdBackWrites();
         var futures =
                 IntStream.range(0, 16).mapToObj(i -> map.putAsync("k" + i, i)).toList();
         var stage = futures.get(14).thenApply(previous -> {
@@ -152,7 +178,7 @@ class AsyncWritesTest {
             return map.putAsync("k0", -1).join();
         });
 
-        database.unlock(turn).join();
+        gate.complete(null);
 
         assertEquals(Optional.of(0), stage.join());
     }
@@ -161,7 +187,7 @@ class AsyncWritesTest {
     void when_the_queues_are_full_a_thread_waits_and_a_callback_gets_busy() {
         var large = DistributedMap.of(group, "m", String.class, byte[].class);
         byte[] value = new byte[AsyncWrites.LIMIT_BYTES / 16];
-        LockHandle turn = holdBackWrites();
+        var gate = holdBackWrites();
         IntStream.range(0, 15).forEach(i -> large.putAsync("k" + i, value));
 
         List<CompletableFuture<?>> inCallback = new ArrayList<>();
@@ -174,14 +200,15 @@ class AsyncWritesTest {
                 assertInstanceOf(NotExecutedException.class, failure(inCallback.get(0)))
                         .reason());
         assertFalse(waiter.result().isDone());
-        database.unlock(turn).join();
+        gate.complete(null);
         waiter.join().join();
         assertEquals(16, large.size());
     }
 
     @Test
     void waiting_writes_fail_when_the_node_stops() {
-        holdBackWrites();
+        map.put("k", 0);
+        database.acquireTurn(LockRequest.exclusive("map.m", Key.of("k"))).join();
         var waiting = map.putAsync("k", 1);
 
         consort.kill("a");
