@@ -75,7 +75,7 @@ final class ListenerPool {
         serveQueue();
     }
 
-    /** Runs tasks that are usually brief. They share one thread, unless that thread stalls. */
+    /** Runs tasks that are usually brief. They share one thread until the next check. */
     void executeAll(List<Runnable> brief) {
         tasks.addAll(brief);
         serveQueue();
@@ -143,6 +143,10 @@ final class ListenerPool {
     }
 
     private void check(long endedBefore) {
+        // Tasks that were meant to be brief may not be.
+        for (int i = 0; i < THREADS && !tasks.isEmpty(); i++) {
+            addWorker(usualThreads);
+        }
         for (int i = 0; i < THREADS / 2 && ended.get() - endedBefore < MIN_CALLS && !tasks.isEmpty(); i++) {
             if (!addWorker(MAX_THREADS) && !hasWarned.getAndSet(true)) {
                 LOG.warn(

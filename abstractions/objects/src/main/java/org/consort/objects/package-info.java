@@ -22,9 +22,10 @@
  * Writes to different keys may overtake each other, and share entries of the log. Each succeeds or fails by itself,
  * with the exceptions of a blocking write. A read or a blocking write is ordered after an asynchronous write only if
  * its future has completed, and closing the node does not wait for that. Cancelling a future does not withdraw the
- * write. Futures complete on a pool of threads, in any order. Their stages may block, but may then delay other futures
- * by a quarter of a second. If the unfinished writes take 16 MiB, a call waits for room. After 30 seconds, or at once
- * in a callback of a group, its future fails with {@link org.consort.Outcome.Reason#BUSY}.
+ * write. Futures complete on a pool of threads, in any order. Their stages may block. Other futures of this JVM then
+ * wait up to a quarter of a second for another thread, and longer if all 64 threads are busy: give slow stages an
+ * executor of their own. If the unfinished writes take 16 MiB, a call waits for room. After 30 seconds, or at once in a
+ * callback of a group, its future fails with {@link org.consort.Outcome.Reason#BUSY}.
  *
  * <p><b>Timeouts.</b> A method with a timeout reports an unreachable group as a timeout. It gives the group up to one
  * second for the first answer, even if the timeout is shorter.

@@ -54,6 +54,18 @@ class ListenerPoolTest {
     }
 
     @Test
+    void brief_tasks_that_still_wait_at_a_check_get_the_usual_threads_although_some_have_returned() {
+        List<Runnable> brief = new ArrayList<>(Collections.nCopies(ListenerPool.MIN_CALLS, () -> {}));
+        brief.add(() -> timers.remove().run());
+        brief.add(() -> {});
+        pool.executeAll(brief);
+
+        threads.get(0).run();
+
+        assertEquals(ListenerPool.THREADS, threads.size());
+    }
+
+    @Test
     void a_listener_that_always_has_more_to_do_lets_others_run() {
         List<String> calls = new ArrayList<>();
         List<Runnable> trigger = new ArrayList<>();
