@@ -78,11 +78,18 @@ final class RowBudget {
     }
 
     private void skip(@Nullable RowVersion version) {
-        if (version != null && version.revision > floor && ++skipped > maxSkipped) {
+        if (version != null && version.revision > floor) {
+            pass();
+        }
+    }
+
+    /** Counts an item of the history that the transaction has to look at. */
+    void pass() {
+        if (++skipped > maxSkipped) {
             throw new DeclinedException(
                     DatabaseError.LIMIT,
                     "the ranges of the transaction pass more than " + maxSkipped
-                            + " deleted or overwritten rows: use fewer ranges, or compact the history");
+                            + " writes of the history: use fewer ranges, or compact the history");
         }
     }
 

@@ -187,7 +187,7 @@ final class TransactionExecutor {
                             + " are no longer in the history: read again, and commit sooner");
         }
         checkNotDropped(table, since, DatabaseError.CONFLICT);
-        store.history().anyWrittenAfter(since, table, from, to).ifPresent(row -> {
+        store.history().anyWrittenAfter(since, table, from, to, budget::pass).ifPresent(row -> {
             throw conflict(table, row.key, "it was written at revision " + Objects.requireNonNull(row.head).revision);
         });
     }
@@ -341,9 +341,15 @@ final class TransactionExecutor {
     }
 
     private void checkNotDropped(Table table, long since, DatabaseError error) {
-        if (since < table.created && store.droppedAfter(since).stream().anyMatch(old -> old.name.equals(table.name))) {
-            throw new DeclinedException(
-                    error, "table '" + table.name + "' was dropped after revision " + since + ": read it again");
+        if (since >= table.created) {
+            return;
+        }
+        for (Table old : store.droppedAfter(since)) {
+            budget.pass();
+            if (old.name.equals(table.name)) {
+                throw new DeclinedException(
+                        error, "table '" + table.name + "' was dropped after revision " + since + ": read it again");
+            }
         }
     }
 

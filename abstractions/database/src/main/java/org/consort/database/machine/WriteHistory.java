@@ -240,27 +240,42 @@ final class WriteHistory {
     /**
      * Finds a row of a range that was written after a revision, which must not be below the floor. Reads the range and
      * the later writes in turn, because either one has the answer, and either one can be long. Group's thread.
+     *
+     * @param onWrite runs for each write that is read, equally often at all members
      */
-    Optional<RowVersions> anyWrittenAfter(long revision, Table table, byte[] from, Optional<byte[]> to) {
+    Optional<RowVersions> anyWrittenAfter(
+            long revision, Table table, byte[] from, Optional<byte[]> to, Runnable onWrite) {
         if (!TransactionExecutor.isIn(from, from, to)) {
             return Optional.empty();
         }
         Iterator<RowVersions> range = table.rows(from, to).values().iterator();
         for (long at = indexAfter(revision, next); at < next; at++) {
             for (RowVersion version = slot(at); version != null; version = version.sibling) {
+                onWrite.run();
                 if (version.versions.table == table && TransactionExecutor.isIn(version.versions.key, from, to)) {
                     return Optional.of(version.versions);
                 }
-                if (!range.hasNext()) {
+                RowVersions row = nextAtAllMembers(range);
+                if (row == null) {
                     return Optional.empty();
                 }
-                RowVersions row = range.next();
                 if (isWrittenAfter(row, revision)) {
                     return Optional.of(row);
                 }
             }
         }
         return Optional.empty();
+    }
+
+    /** Skips the deleted rows that only the pins or watches of this member keep. Null at the end. */
+    private @Nullable RowVersions nextAtAllMembers(Iterator<RowVersions> rows) {
+        while (rows.hasNext()) {
+            RowVersions row = rows.next();
+            if (row.row() != null || isWrittenAfter(row, floor)) {
+                return row;
+            }
+        }
+        return null;
     }
 
     private static boolean isWrittenAfter(RowVersions row, long revision) {

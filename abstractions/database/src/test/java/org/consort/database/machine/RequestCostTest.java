@@ -45,7 +45,7 @@ class RequestCostTest {
 
     @Test
     void a_check_of_a_small_range_does_not_read_the_whole_history() {
-        long since = fillHistory();
+        long since = fillHistory("rows");
         Transaction.Builder checks = Transaction.builder();
         for (int i = 0; i < 1000; i++) {
             checks.ifUnchanged("rows", KeyRange.prefix("other" + i), since);
@@ -55,21 +55,34 @@ class RequestCostTest {
     }
 
     @Test
+    void checks_of_large_ranges_against_a_long_history_are_limited() {
+        fillHistory("checked");
+        long since = fillHistory("rows");
+        Transaction.Builder checks = Transaction.builder().ifUnchanged("checked", KeyRange.all(), since);
+        cluster.settled(database.submit(checks.build()));
+        for (int i = 0; i < 100; i++) {
+            checks.ifUnchanged("checked", KeyRange.all(), since);
+        }
+
+        assertTrue(cluster.settled(Outcome.of(database.submit(checks.build()))).isRejected(DatabaseError.LIMIT));
+    }
+
+    @Test
     void dropping_an_empty_table_does_not_read_the_history_or_the_rows_and_locks_of_other_tables() {
         repeat(1000, i -> database.create("empty" + i));
-        fillHistory();
+        fillHistory("rows");
         repeat(15_000, i -> database.lock(LockRequest.exclusive("rows", key(i))));
 
         assertCheap(() -> repeat(1000, i -> database.drop("empty" + i)));
     }
 
     /** Returns the revision before the writes. */
-    private long fillHistory() {
-        long before = cluster.settled(database.create("rows"));
+    private long fillHistory(String table) {
+        long before = cluster.settled(database.create(table));
         repeat(50, batch -> {
             Transaction.Builder rows = Transaction.builder();
             for (int i = 0; i < 1000; i++) {
-                rows.put("rows", key(1000 * batch + i), VALUE, Duration.ofHours(1));
+                rows.put(table, key(1000 * batch + i), VALUE, Duration.ofHours(1));
             }
             return database.submit(rows.build());
         });
@@ -106,7 +119,7 @@ class RequestCostTest {
             return new ClusterNode<>(
                     this,
                     member,
-                    group -> new DatabaseModel(group, 1, new HeapLimit(Cluster.HEAP_BYTES)),
+                    group -> new DatabaseModel(group, 1, new HeapLimit(4 * Cluster.HEAP_BYTES)),
                     DatabaseStateMachine.class) {};
         }
     }

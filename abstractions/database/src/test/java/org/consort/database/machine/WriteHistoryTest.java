@@ -10,6 +10,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.ConsortException;
 import org.consort.Outcome;
 import org.consort.database.Database;
@@ -57,6 +59,26 @@ class WriteHistoryTest {
         overwrite(1);
         assertTrue(versions() <= KEPT + 1, versions() + " versions are kept for nobody");
         assertEquals(0, store().history().retained());
+    }
+
+    @Test
+    void deleted_rows_that_only_a_reading_keeps_do_not_change_the_cost_of_a_check() {
+        cluster.settled(database.create("other"));
+        try (DatabaseSnapshot reading = database.snapshot()) {
+            long since = cluster.settled(database.delete("t", Key.of(KEY)));
+            cluster.settled(database.compact(since));
+            for (int i = 0; i < 3; i++) {
+                cluster.settled(database.put("other", Key.of(KEY), KEY));
+            }
+            assertTrue(reading.get("t", Key.of(KEY)).isPresent());
+            AtomicInteger cost = new AtomicInteger();
+
+            store().history()
+                    .anyWrittenAfter(
+                            since, store().directory().find("t"), new byte[0], Optional.empty(), cost::incrementAndGet);
+
+            assertEquals(1, cost.get(), "the cost at a member where the table is empty");
+        }
     }
 
     @Test
