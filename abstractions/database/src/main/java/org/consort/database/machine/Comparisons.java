@@ -52,7 +52,7 @@ final class Comparisons {
             case REVISION -> Long.compare(row.revision, number);
             case CREATE_REVISION -> Long.compare(row.created, number);
             case VERSION -> Long.compare(row.number, number);
-            case LEASE -> Long.compare(row.lease, number);
+            case LEASE -> Long.compare(row.lease(), number);
             case VALUE -> Arrays.compareUnsigned(row.value, value);
         };
     }

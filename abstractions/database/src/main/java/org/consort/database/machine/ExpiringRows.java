@@ -24,7 +24,10 @@ final class ExpiringRows {
 
     private static final long NO_REPORT = Long.MAX_VALUE;
 
-    /** The rows that were written before a revision, but not before the previous one, have aged by so many ticks. */
+    /**
+     * The rows whose time to live was set before a revision, but not before the previous one, have aged by so many
+     * ticks.
+     */
     private final NavigableMap<Long, Long> ages = new TreeMap<>();
 
     private final TreeSet<RowVersion> rows =
@@ -61,7 +64,7 @@ final class ExpiringRows {
 
     /** The tick at which a row with a time to live expires. It may be negative. */
     long deadline(RowVersion row) {
-        Map.Entry<Long, Long> age = ages.higherEntry(row.revision);
+        Map.Entry<Long, Long> age = ages.higherEntry(row.lifeStart());
         return row.expires - (age == null ? 0 : age.getValue());
     }
 
@@ -131,14 +134,14 @@ final class ExpiringRows {
         }
         // The older rows all age alike, and so keep their order.
         List<RowVersion> newer =
-                rows.stream().filter(row -> row.revision >= revision).toList();
+                rows.stream().filter(row -> row.lifeStart() >= revision).toList();
         newer.forEach(rows::remove);
         Map.Entry<Long, Long> soFar = ages.ceilingEntry(revision);
         ages.put(revision, soFar == null ? 0 : soFar.getValue());
         ages.headMap(revision, true).replaceAll((before, age) -> age + ticks);
         rows.addAll(newer);
         Set<Long> used = new HashSet<>();
-        rows.forEach(row -> Optional.ofNullable(ages.higherKey(row.revision)).ifPresent(used::add));
+        rows.forEach(row -> Optional.ofNullable(ages.higherKey(row.lifeStart())).ifPresent(used::add));
         ages.keySet().retainAll(used);
     }
 

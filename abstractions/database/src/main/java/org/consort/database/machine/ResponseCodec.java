@@ -51,7 +51,7 @@ final class ResponseCodec {
 
     private static void putRow(ByteWriter out, RowVersion row) {
         Fields.putKey(out, row.versions.key).putBytes(row.value);
-        out.putLong(row.revision).putLong(row.created).putLong(row.number).putLong(row.lease);
+        out.putLong(row.revision).putLong(row.created).putLong(row.number).putLong(row.lease());
         out.putFlag(row.writer != null);
         Optional.ofNullable(row.writer).ifPresent(out::putId);
     }

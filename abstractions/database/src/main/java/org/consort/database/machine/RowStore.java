@@ -288,8 +288,8 @@ final class RowStore {
     private void index(RowVersion version) {
         if (version.expires > 0) {
             expiring.add(version);
-        } else if (version.lease != Lease.NONE) {
-            version.versions.table.lease(version.lease).rows.add(version.versions);
+        } else if (version.lease() != Lease.NONE) {
+            version.versions.table.lease(version.lease()).rows.add(version.versions);
         } else if (version.kind == RowVersion.QUEUED) {
             version.versions.table.queued.put(version.placeInQueue(), version);
         } else if (version.kind == RowVersion.CLAIMED) {
@@ -300,8 +300,8 @@ final class RowStore {
     private void unindex(RowVersion version) {
         if (version.expires > 0) {
             expiring.remove(version);
-        } else if (version.lease != Lease.NONE) {
-            version.versions.table.lease(version.lease).rows.remove(version.versions);
+        } else if (version.lease() != Lease.NONE) {
+            version.versions.table.lease(version.lease()).rows.remove(version.versions);
         } else if (version.kind == RowVersion.QUEUED) {
             version.versions.table.queued.remove(version.placeInQueue());
         } else if (version.kind == RowVersion.CLAIMED) {
@@ -351,6 +351,7 @@ final class RowStore {
      * A new version that is to be written.
      *
      * @param expires the tick at which the row expires; 0 for never
+     * @param lifeStart the revision that set {@code expires}
      * @param lease its ID; {@link Lease#NONE} if the row has none, which it must if it expires by itself
      * @param at the revision
      */
@@ -358,9 +359,15 @@ final class RowStore {
             byte kind,
             byte[] value,
             long expires,
+            long lifeStart,
             long lease,
             long at,
             @Nullable MemberId writer) {
+
+        /** A row whose time to live, if it has one, begins now. */
+        Draft(byte kind, byte[] value, long expires, long lease, long at, @Nullable MemberId writer) {
+            this(kind, value, expires, at, lease, at, writer);
+        }
 
         /** An ordinary row that does not expire. */
         Draft(byte[] value, long at, @Nullable MemberId writer) {

@@ -45,7 +45,8 @@ final class RowVersion {
     /** 1 for the version that created the row, and so on. */
     final long number;
 
-    final long lease;
+    /** A row can't have both a lease and a time to live, so they share this field. */
+    private final long leaseOrLifeStart;
 
     final @Nullable MemberId writer;
 
@@ -64,7 +65,7 @@ final class RowVersion {
         this.writer = draft.writer();
         this.value = draft.value();
         this.expires = draft.expires();
-        this.lease = draft.lease();
+        this.leaseOrLifeStart = draft.expires() == 0 ? draft.lease() : draft.lifeStart();
         this.created = created;
         this.number = number;
     }
@@ -80,6 +81,21 @@ final class RowVersion {
     /** The version that marks a row as deleted or expired. */
     static RowVersion tombstone(RowVersions versions, byte kind, long at) {
         return new RowVersion(versions, new RowStore.Draft(kind, NO_VALUE, 0, Lease.NONE, at, null), 0, 0);
+    }
+
+    /** The ID of its lease, or {@link Lease#NONE}. */
+    long lease() {
+        return expires == 0 ? leaseOrLifeStart : Lease.NONE;
+    }
+
+    /** The revision that set its time to live. An update keeps it. Without a time to live, its own revision. */
+    long lifeStart() {
+        return expires == 0 ? revision : leaseOrLifeStart;
+    }
+
+    /** A later version with the same time to live or lease. */
+    RowStore.Draft updated(byte newKind, byte[] newValue, long at, MemberId by) {
+        return new RowStore.Draft(newKind, newValue, expires, lifeStart(), lease(), at, by);
     }
 
     boolean isRow() {

@@ -44,7 +44,7 @@ final class SnapshotReads {
                 version.revision,
                 version.created,
                 version.number,
-                version.lease,
+                version.lease(),
                 Optional.ofNullable(version.writer));
     }
 

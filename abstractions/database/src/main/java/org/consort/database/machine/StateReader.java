@@ -172,9 +172,9 @@ final class StateReader {
             bound = version.revision - 1;
             if (newer == null) {
                 in.check(
-                        version.lease == Lease.NONE
+                        version.lease() == Lease.NONE
                                 || versions.table.dropped() != 0
-                                || versions.table.leases.containsKey(version.lease),
+                                || versions.table.leases.containsKey(version.lease()),
                         "a row with an unknown lease");
                 versions.head = version;
             } else {
@@ -194,13 +194,14 @@ final class StateReader {
         long expires = natural(fields);
         long created = natural(fields);
         long number = natural(fields);
-        long lease = fields.getLong();
+        long lease = expires == 0 ? fields.getLong() : Lease.NONE;
+        long lifeStart = expires == 0 ? at : at - natural(fields);
         int length = fields.getInt();
         in.check(at >= 0 && at <= bound, "versions out of order");
         in.check(kind >= RowVersion.PUT && kind <= RowVersion.DROPPED_UNUSED, "a version of unknown kind");
         in.check(length >= 0 && length <= (RowVersion.isRow(kind) ? Limits.VALUE_BYTES : 0), "a value is too large");
         in.check(kind == RowVersion.PUT || expires == 0 && lease == Lease.NONE, "a deleted row that expires");
-        in.check(expires == 0 || lease == Lease.NONE, "a row with a time to live and a lease");
+        in.check(lifeStart >= 0, "a time to live that began before the log");
         in.check(
                 !RowVersion.isInQueue(kind) || versions.key.length > Transaction.SEQUENCE_BYTES,
                 "a queued row without a number");
@@ -209,7 +210,8 @@ final class StateReader {
         taken += length;
         MemberId writer = readWriter();
         in.check(writer != null || kind != RowVersion.CLAIMED, "a claim without a member");
-        return new RowVersion(versions, new RowStore.Draft(kind, value, expires, lease, at, writer), created, number);
+        return new RowVersion(
+                versions, new RowStore.Draft(kind, value, expires, lifeStart, lease, at, writer), created, number);
     }
 
     private @Nullable MemberId readWriter() throws IOException {

@@ -131,7 +131,8 @@ final class StateSnapshot implements Snapshot {
         Fields.putKey(out.fields(), rowVersions.key).putInt(versions.size());
         for (RowVersion each : versions) {
             out.fields().putLong(each.revision).putByte(each.kind).putLong(each.expires);
-            out.fields().putLong(each.created).putLong(each.number).putLong(each.lease);
+            out.fields().putLong(each.created).putLong(each.number);
+            out.fields().putLong(each.expires == 0 ? each.lease() : each.revision - each.lifeStart());
             out.putBytes(each.value);
             writeWriter(out, each.writer, writers);
         }

@@ -211,7 +211,11 @@ final class TransactionExecutor {
         if (row == null) {
             throw conflict(rowKey, "it does not exist, so it can't be updated");
         }
-        stage(rowKey, value.orElse(row.value), lease.isPresent() ? 0 : expires(row), lease.orElse(row.lease));
+        if (lease.isPresent()) {
+            stage(rowKey, value.orElse(row.value), 0, lease.getAsLong());
+        } else {
+            stage(rowKey, row.updated(RowVersion.PUT, value.orElse(row.value), at, sender));
+        }
     }
 
     private void delete(RowKey rowKey) {
@@ -264,13 +268,10 @@ final class TransactionExecutor {
             throw conflict(rowKey, number + " plus " + delta + " would be less than " + least + ", or would overflow");
         }
         byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(0, sum).array();
-        stage(rowKey, value, row == null ? 0 : expires(row), row == null ? Lease.NONE : row.lease);
+        stage(
+                rowKey,
+                row == null ? new RowStore.Draft(value, at, sender) : row.updated(RowVersion.PUT, value, at, sender));
         get(rowKey);
-    }
-
-    /** For a version that keeps the remaining time to live of this one. */
-    private long expires(RowVersion row) {
-        return row.expires == 0 ? 0 : Math.max(1, store.expiring().deadline(row));
     }
 
     private void enqueue(Table table, ByteReader in) {
@@ -478,8 +479,8 @@ final class TransactionExecutor {
     private void checkLeases() {
         for (Staged write : staged.values()) {
             RowVersion row = write.row();
-            if (row != null && row.lease != Lease.NONE) {
-                Lease lease = row.versions.table.lease(row.lease);
+            if (row != null && row.lease() != Lease.NONE) {
+                Lease lease = row.versions.table.lease(row.lease());
                 if (lease.rows.size() >= Transaction.MAX_RANGE_ROWS && !lease.rows.contains(row.versions)) {
                     throw new DeclinedException(
                             DatabaseError.LIMIT,
@@ -510,11 +511,7 @@ final class TransactionExecutor {
         RowVersion row = write.row();
         RowVersions stored = write.stored();
         if (row != null) {
-            store.put(
-                    rowKey.table(),
-                    stored,
-                    rowKey.key(),
-                    new RowStore.Draft(row.kind, row.value, row.expires, row.lease, at, sender));
+            store.put(rowKey.table(), stored, rowKey.key(), row.updated(row.kind, row.value, at, sender));
         } else if (stored != null && stored.row() != null) {
             store.delete(stored, at);
         }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.consort.database.Key;
 import org.consort.database.Transaction;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,6 +84,21 @@ class OutageTest {
 
         assertExpiresInASecond("old");
         assertTrue(has("new"));
+    }
+
+    @Test
+    void a_row_ages_although_it_is_updated_before_the_outage_is_reported() {
+        put("updated", LIFE);
+        advanceClocks(99, 99, 99);
+        cluster.settled(cluster.at(0)
+                .submit(Transaction.builder()
+                        .add("t", Key.of("old"), 1)
+                        .update("t", Key.of("updated"), Optional.of(new byte[1]), OptionalLong.empty())
+                        .build()));
+        cluster.join();
+
+        assertExpiresInASecond("old");
+        assertFalse(has("updated"));
     }
 
     @Test
