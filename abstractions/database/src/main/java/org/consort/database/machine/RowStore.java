@@ -6,8 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.database.DatabaseError;
@@ -28,13 +28,16 @@ final class RowStore {
 
     private static final int ARRAY_HEADER_BYTES = 16;
 
+    /** The key of the version that marks a drop in the history. */
+    static final byte[] DROP_KEY = {0};
+
     private final TableDirectory directory = new TableDirectory();
     private final RowCache cache = new RowCache();
     private final WriteHistory history;
     private final ExpiringRows expiring = new ExpiringRows();
     private final TreeSet<RowVersion> claimed = new TreeSet<>(RowVersion.BY_ROW);
     /** By the revision of the drop. */
-    private final NavigableMap<Long, Table> dropped = new TreeMap<>();
+    private final NavigableMap<Long, Table> dropped = new ConcurrentSkipListMap<>();
 
     private final Leases leases = new Leases();
     private volatile long revision;
@@ -70,7 +73,7 @@ final class RowStore {
         return expiring;
     }
 
-    /** The tables that were dropped after a revision that is still in the history. */
+    /** The tables that were dropped after a revision that is still in the history. Any thread. */
     Collection<Table> droppedAfter(long since) {
         return dropped.tailMap(since, false).values();
     }
@@ -189,7 +192,9 @@ final class RowStore {
             history.add(commit);
             revision = at;
             if (!dropped.isEmpty()) {
-                dropped.headMap(history.floor(), true).clear();
+                Collection<Table> old = dropped.headMap(history.floor(), true).values();
+                old.forEach(history::leaveToPins);
+                old.clear();
             }
         }
     }
@@ -232,23 +237,26 @@ final class RowStore {
     }
 
     /**
-     * Drops a table. Its last writes stay in the history, like those of deleted rows.
+     * Drops a table. Its last writes stay in the history, like those of deleted rows. An unused table has only deleted
+     * rows, and stays readable at earlier revisions.
      *
      * @param kind of the version that marks the drop in the history
      */
     void drop(Table table, byte kind, long at) {
+        // First, so that a concurrent reader finds the table in one of the two places.
+        adoptDropped(table, at);
         directory.remove(table);
-        byte[] anyKey = {0};
-        RowVersions marker = table.versions(anyKey);
-        append(RowVersion.tombstone(marker == null ? table.make(anyKey) : marker, kind, at));
+        RowVersions marker = table.versions(DROP_KEY);
+        append(RowVersion.tombstone(marker == null ? table.make(DROP_KEY) : marker, kind, at));
         publish(at);
         history.dropping(table);
         heapBytes -= table.heapBytes();
         cache.clear();
         unindexRows(table);
         leases.forget(table);
-        table.drop(at, history.rowsOf(table));
-        adoptDropped(table);
+        if (kind == RowVersion.DROPPED) {
+            table.releaseRows(history.rowsOf(table));
+        }
     }
 
     /** Reads the table or the indexes, whichever is smaller. */
@@ -265,8 +273,9 @@ final class RowStore {
     }
 
     /** Keeps a dropped table for as long as the history refers to it. */
-    void adoptDropped(Table table) {
-        dropped.put(table.dropped(), table);
+    void adoptDropped(Table table, long at) {
+        table.markDropped(at);
+        dropped.put(at, table);
     }
 
     /** Creates a table. */

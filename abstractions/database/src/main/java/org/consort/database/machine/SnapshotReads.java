@@ -188,15 +188,29 @@ final class SnapshotReads {
             if (closed.get()) {
                 throw new IllegalStateException("the snapshot of revision " + revision() + " is closed");
             }
-            @Nullable Table table = store.directory().get(name);
-            if (table != null && table.created <= revision()) {
+            @Nullable Table table = find(name);
+            if (table != null) {
                 NavigableMap<byte[], RowVersions> rows = table.rows();
-                if (table.dropped() == 0) {
+                if (table.isReadableAt(revision())) {
                     return rows;
                 }
             }
             DeclinedException why = store.directory().missing(name);
             throw new RejectedException(why.reason(), why.detail());
+        }
+
+        /** Looks in the order in which a table moves, so that it is not missed on its way. */
+        private @Nullable Table find(String name) {
+            Table current = store.directory().get(name);
+            if (current != null && current.created <= revision()) {
+                return current;
+            }
+            for (Table dropped : store.droppedAfter(revision())) {
+                if (dropped.created <= revision() && dropped.name.equals(name)) {
+                    return dropped;
+                }
+            }
+            return pin.keptTable(name);
         }
     }
 }

@@ -96,8 +96,7 @@ final class StateReader {
         if (dropped == 0) {
             store.directory().add(table);
         } else {
-            table.drop(dropped, List.of());
-            store.adoptDropped(table);
+            store.adoptDropped(table, dropped);
         }
         for (int left = head.getInt(0, Limits.LEASES - store.leases().all().size()); left > 0; left--) {
             Lease lease = new Lease(table, head.getLong(), head.getLong(1, Limits.MILLIS));
@@ -147,6 +146,15 @@ final class StateReader {
             }
         }
         table.load(rows);
+        if (table.dropped() != 0 && !wasUnused(table)) {
+            table.releaseRows(rows);
+        }
+    }
+
+    private static boolean wasUnused(Table dropped) {
+        RowVersions marker = dropped.versions(RowStore.DROP_KEY);
+        RowVersion drop = marker == null ? null : marker.head;
+        return drop != null && drop.kind == RowVersion.DROPPED_UNUSED;
     }
 
     private int keyLength() throws IOException {

@@ -39,6 +39,7 @@ final class Table {
     int scopeCount;
 
     private volatile long dropped;
+    private volatile boolean hasReleasedRows;
     private volatile ConcurrentNavigableMap<byte[], RowVersions> versionsByKey =
             new ConcurrentSkipListMap<>(SortedRows.KEY_ORDER);
     long quota;
@@ -112,12 +113,22 @@ final class Table {
         versionsByKey = new ConcurrentSkipListMap<>(new SortedRows(sorted));
     }
 
-    /** Releases all rows but these. A concurrent reader must check {@link #dropped} after it has read. */
-    void drop(long at, List<RowVersions> kept) {
-        dropped = at;
+    /** Releases all rows but these. A concurrent reader must check {@link #isReadableAt} after it has read. */
+    void releaseRows(List<RowVersions> kept) {
+        hasReleasedRows = true;
         load(kept);
         queued.clear();
         leases.clear();
+    }
+
+    void markDropped(long at) {
+        dropped = at;
+    }
+
+    /** Whether it existed at a revision, and has not released its rows since. Any thread. */
+    boolean isReadableAt(long revision) {
+        long end = dropped;
+        return created <= revision && (end == 0 || revision < end) && !hasReleasedRows;
     }
 
     /** The revision at which it was dropped; 0 if it exists. */

@@ -32,7 +32,32 @@ final class WriteHistory {
      * Keeps the revisions {@code from} to {@code revision}, both included, readable at this member for as long as it
      * exists.
      */
-    record Pin(long from, long revision, Object identity, LongConsumer kept) {
+    static final class Pin {
+
+        private final long from;
+        private final long revision;
+        private final LongConsumer kept;
+        /** The unused tables that it shows, and whose drop has left the history. By name. */
+        private final Map<String, Table> tables = new ConcurrentHashMap<>();
+
+        private Pin(long from, long revision, LongConsumer kept) {
+            this.from = from;
+            this.revision = revision;
+            this.kept = kept;
+        }
+
+        long from() {
+            return from;
+        }
+
+        long revision() {
+            return revision;
+        }
+
+        @Nullable
+        Table keptTable(String name) {
+            return tables.get(name);
+        }
 
         /** Whether it shows a version that was written at one revision and overwritten at another. */
         boolean shows(long written, long overwritten) {
@@ -300,7 +325,7 @@ final class WriteHistory {
      */
     @Nullable
     Pin pin(long from, long revision, LongConsumer kept) {
-        Pin pin = new Pin(from, revision, new Object(), kept);
+        Pin pin = new Pin(from, revision, kept);
         pins.add(pin);
         // The group's thread raises the floor first and then looks for pins, so one of the two threads sees what the
         // other did.
@@ -315,7 +340,16 @@ final class WriteHistory {
     void dropping(Table table) {
         for (Pin pin : pins) {
             if (table.created <= pin.revision()) {
-                pin.kept().accept(table.heapBytes());
+                pin.kept.accept(table.heapBytes());
+            }
+        }
+    }
+
+    /** Leaves a dropped table to the pins that show it, after the floor has passed its drop. Group's thread. */
+    void leaveToPins(Table table) {
+        for (Pin pin : pins) {
+            if (table.isReadableAt(pin.revision())) {
+                pin.tables.put(table.name, table);
             }
         }
     }
@@ -389,7 +423,7 @@ final class WriteHistory {
             RowVersion before = version.previous;
             for (Pin pin : pins) {
                 if (before != null && pin.shows(before.revision, version.revision)) {
-                    pin.kept().accept(before.heapBytes());
+                    pin.kept.accept(before.heapBytes());
                 }
             }
             prune(version);

@@ -12,10 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
+import org.consort.database.Row;
 import org.consort.database.RowEvent;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
@@ -84,6 +86,29 @@ class UnusedTablesTest {
 
         assertEquals(List.of("PUT", "DELETED", "PUT"), live);
         assertEquals(live, late);
+    }
+
+    @Test
+    void snapshots_read_a_table_that_was_dropped_as_unused_even_after_a_compaction() {
+        cluster.settled(database.create("t"));
+        long written = cluster.settled(database.put("t", KEY, new byte[1]));
+        try (DatabaseSnapshot open = database.snapshot()) {
+            cluster.settled(database.delete("t", KEY));
+            cluster.settled(database.dropIfUnused("t"));
+            assertTrue(open.get("t", KEY).isPresent());
+
+            long again = cluster.settled(database.create("t"));
+            cluster.join();
+            try (DatabaseSnapshot late = cluster.at(1).snapshotAt(written)) {
+                assertTrue(late.get("t", KEY).isPresent());
+            }
+
+            cluster.settled(database.compact(again));
+            cluster.settled(database.put("t", Key.of("later"), new byte[1]));
+            assertEquals(
+                    List.of(KEY),
+                    open.scan("t", KeyRange.all(), 2).stream().map(Row::key).toList());
+        }
     }
 
     private static List<String> watch(Database at, long from) {
