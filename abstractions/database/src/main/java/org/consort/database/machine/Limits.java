@@ -45,6 +45,9 @@ final class Limits {
     /** Memory that a row takes besides its key and its value. */
     static final int ROW_HEAP_BYTES = 172;
 
+    /** Memory that a table takes besides its rows. The history keeps a dropped table, and counts it. */
+    static final int TABLE_HEAP_BYTES = 2048;
+
     /** Maximum number of reserved tables, in addition to {@link #TABLES}. */
     static final int RESERVED_TABLES = 16;
 

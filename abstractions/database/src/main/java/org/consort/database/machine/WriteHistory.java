@@ -191,7 +191,8 @@ final class WriteHistory {
     }
 
     private void count(RowVersion commit, int slot) {
-        long written = 0;
+        boolean isDrop = commit.kind == RowVersion.DROPPED || commit.kind == RowVersion.DROPPED_UNUSED;
+        long written = isDrop ? Limits.TABLE_HEAP_BYTES : 0;
         long replaced = 0;
         for (RowVersion version = commit; version != null; version = version.sibling) {
             written += version.heapBytes();

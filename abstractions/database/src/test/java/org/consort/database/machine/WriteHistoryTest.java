@@ -82,6 +82,20 @@ class WriteHistoryTest {
     }
 
     @Test
+    void dropped_tables_count_against_the_size_of_the_history() {
+        RowStore store = new RowStore(0, 0, 0);
+        store.history().limit(10 * Limits.TABLE_HEAP_BYTES);
+
+        for (int i = 0; i < 100; i++) {
+            Table table = new Table("t" + i, ++at, 1);
+            store.create(table);
+            store.drop(table, i % 2 == 0 ? RowVersion.DROPPED : RowVersion.DROPPED_UNUSED, ++at);
+        }
+
+        assertEquals(10, store.droppedAfter(0).size());
+    }
+
+    @Test
     void what_a_snapshot_leaves_behind_is_forgotten_bit_by_bit() {
         for (int row = 0; row < 1_000; row++) {
             write(ByteBuffer.allocate(4).putInt(row).array());
