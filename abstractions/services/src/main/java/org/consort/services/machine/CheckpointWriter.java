@@ -148,8 +148,9 @@ final class CheckpointWriter {
     /** This member's object could not save its state. */
     void failed(Throwable cause) {
         if (service.state().hasCheckpoint()) {
-            String reason =
-                    cause instanceof CheckpointOutput.TooLarge ? String.valueOf(cause.getMessage()) : cause.toString();
+            String reason = cause instanceof CheckpointOutput.TooLarge
+                    ? String.valueOf(cause.getMessage())
+                    : ResultCodec.describe(cause);
             owner.checkpointFailed(reason, cause);
             long sizeBytes = cause instanceof CheckpointOutput.TooLarge large ? large.sizeBytes : 0;
             submit(EntryCodec.checkpointFailed(service.name(), service.generation(), reason, sizeBytes));

@@ -345,7 +345,8 @@ final class LocalReplica {
     void failed(String what, Throwable cause) {
         boolean differs = cause instanceof ResultMismatchException;
         boolean isReplay = differs && isReplaying;
-        String reason = differs ? whyDiffers(cause, isReplay) : "the object can't " + what + ": " + cause;
+        String reason =
+                differs ? whyDiffers(cause, isReplay) : "the object can't " + what + ": " + ResultCodec.describe(cause);
         retirement = Optional.of(new Retirement(differs ? Cause.DIFFERS : Cause.FAILED, reason));
         hasReplayDiffered = isReplay;
         fail(reason, cause);
@@ -432,7 +433,8 @@ final class LocalReplica {
 
     static String whyUndone(Throwable cause) {
         return "the effects of the call on the state were undone, because the primary can't write them to the log: "
-                + cause + ". Each batch of calls may change at most " + (StateChange.MAX_BYTES >> 20)
+                + ResultCodec.describe(cause) + ". Each batch of calls may change at most "
+                + (StateChange.MAX_BYTES >> 20)
                 + " MiB, and an object that is not Incremental always changes its whole state";
     }
 

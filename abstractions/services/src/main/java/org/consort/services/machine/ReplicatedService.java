@@ -222,8 +222,12 @@ final class ReplicatedService implements ReplicationContext {
         callers.add(call, caller);
     }
 
+    /** Whether a caller at this member waits, or this member is writing the last checkpoint of a withdrawn object. */
     boolean isAwaited() {
-        return !callers.isEmpty();
+        return !callers.isEmpty()
+                || replicas.of(self())
+                        .filter(replica -> replica.is(Role.SAVING))
+                        .isPresent();
     }
 
     /**

@@ -81,6 +81,11 @@ final class ResultCodec {
         }
     }
 
+    /** Like {@link Throwable#toString}, but never throws. */
+    static String describe(Throwable failure) {
+        return failure.getClass().getName() + ": " + message(failure);
+    }
+
     static ByteBuffer refused(String why) {
         return new ByteWriter().putByte(REFUSED).putText(cut(why)).buffer();
     }
