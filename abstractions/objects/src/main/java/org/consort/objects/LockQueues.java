@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
 import org.consort.database.Key;
 
@@ -27,6 +28,7 @@ final class LockQueues {
     private static final int GROUP_REQUESTS = 8192;
 
     private final IntSupplier members;
+    private final ReentrantLock guard = new ReentrantLock();
     private final Map<Key, Waiters> byLock = new HashMap<>();
     private int requests;
 
@@ -38,25 +40,35 @@ final class LockQueues {
     }
 
     /** Adds a waiter. Its future completes when it may ask the group. */
-    synchronized void add(Key lock, CompletableFuture<Void> waiter) {
-        Waiters waiters = byLock.computeIfAbsent(lock, key -> new Waiters(new HashSet<>(), new LinkedHashSet<>()));
-        waiters.queued().add(waiter);
-        admit(waiters);
+    void add(Key lock, CompletableFuture<Void> waiter) {
+        guard.lock();
+        try {
+            Waiters waiters = byLock.computeIfAbsent(lock, key -> new Waiters(new HashSet<>(), new LinkedHashSet<>()));
+            waiters.queued().add(waiter);
+            admit(waiters);
+        } finally {
+            guard.unlock();
+        }
     }
 
     /** Removes a waiter that has the lock, or has given up. */
-    synchronized void remove(Key lock, CompletableFuture<Void> waiter) {
-        Waiters waiters = byLock.get(lock);
-        if (waiters == null) {
-            return;
-        }
-        waiters.queued().remove(waiter);
-        if (waiters.admitted().remove(waiter)) {
-            requests--;
-        }
-        admit(waiters);
-        if (waiters.admitted().isEmpty()) {
-            byLock.remove(lock);
+    void remove(Key lock, CompletableFuture<Void> waiter) {
+        guard.lock();
+        try {
+            Waiters waiters = byLock.get(lock);
+            if (waiters == null) {
+                return;
+            }
+            waiters.queued().remove(waiter);
+            if (waiters.admitted().remove(waiter)) {
+                requests--;
+            }
+            admit(waiters);
+            if (waiters.admitted().isEmpty()) {
+                byLock.remove(lock);
+            }
+        } finally {
+            guard.unlock();
         }
     }
 
