@@ -75,7 +75,7 @@ record Release(int mostPerOrder, boolean hasNewTypes, boolean canLoad) {
         return services.proxy(Inventory.class, SERVICE).accepted();
     }
 
-    private static class Warehouse implements Replicated {
+    abstract static class Warehouse implements Replicated {
         private final Release release;
         private final Consumer<String> executes;
         private final List<String> accepted = new ArrayList<>();
