@@ -4,6 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consort.Outcome;
+import org.consort.View;
 
 /**
  * Callers at this node whose request is on its way to the log. The entry carries a token, with which the state machine
@@ -16,6 +18,10 @@ public final class PendingCallers<T> {
 
     private final Map<Long, T> callers = new ConcurrentHashMap<>();
     private final AtomicLong tokens = new AtomicLong();
+    private volatile Optional<View> view = Optional.empty();
+
+    /** Requests with smaller tokens were submitted before the group last split, so both sides may have them. */
+    private volatile long splitToken;
 
     /** Creates an empty table. */
     public PendingCallers() {}
@@ -30,6 +36,31 @@ public final class PendingCallers<T> {
     /** Removes and returns a caller; empty if it was taken already. */
     public Optional<T> take(long token) {
         return Optional.ofNullable(callers.remove(token));
+    }
+
+    /** Notes a view, for {@link #refused}. Group's thread. */
+    public void viewChanged(View next) {
+        if (view.filter(last -> mayHaveSplit(last, next)).isPresent()) {
+            splitToken = nextToken();
+        }
+        view = Optional.of(next);
+    }
+
+    private static boolean mayHaveSplit(View last, View next) {
+        return last.line() != next.line()
+                || next.policy() == View.Policy.LAST_SURVIVOR
+                        && !last.members().stream().allMatch(member -> next.contains(member.id()));
+    }
+
+    /**
+     * The outcome of a request that the state machine has refused. The outcome is unknown if the group may have split
+     * since the request was submitted: the other side may have executed the request, and may win the merge.
+     */
+    public <R> Outcome.Failure<R> refused(long token, Outcome.NotExecuted<R> refusal) {
+        return token > splitToken
+                ? refusal
+                : new Outcome.Unknown<>("the group may have split while the request was on its way. The other side may"
+                        + " have executed the request; this side has refused it: " + refusal.detail());
     }
 
     /** A number that differs from all other tokens of this table. */

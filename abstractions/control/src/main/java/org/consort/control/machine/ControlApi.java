@@ -155,7 +155,10 @@ final class ControlApi implements Control {
         at.context().submit(out.buffer(), Delivery.ATOMIC).thenAccept(outcome -> {
             // If the change is open, the state machine has taken over the caller.
             if (Responses.outcome(outcome) instanceof Outcome.Failure<?> failure) {
-                registry.callers().take(token).ifPresent(caller -> caller.complete(failure.asFailure()));
+                Outcome<?> told = outcome.isDone() && failure instanceof Outcome.NotExecuted<?> refusal
+                        ? registry.callers().refused(token, refusal)
+                        : failure;
+                registry.callers().take(token).ifPresent(caller -> caller.complete(told.asFailure()));
             }
         });
         return conclusion;

@@ -132,6 +132,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     public void viewChanged(View view) {
         enter();
         registry.reaches(this, view);
+        registry.callers().viewChanged(view);
         members = view.members();
         checkpoints.viewChanged(view);
         if (view.contains(self())) {

@@ -185,6 +185,19 @@ class ControlTest {
     }
 
     @Test
+    void a_change_that_is_refused_after_the_group_has_split_has_an_unknown_outcome() {
+        log.unchecked = true;
+        for (int i = 0; i < Limits.PENDING; i++) {
+            submit(Change.of(Recorder.LOOSE, "x" + i).at(Target.members("a")));
+        }
+        CompletableFuture<Outcome<Decision>> onItsWay = submit(Change.of(Recorder.LOOSE, "one too many"));
+        log.changeLine();
+        log.settle();
+
+        assertInstanceOf(Outcome.Unknown.class, onItsWay.join());
+    }
+
+    @Test
     void refuses_more_changes_than_it_keeps_open() {
         log.unchecked = true;
         List<CompletableFuture<Outcome<Decision>>> all = new ArrayList<>();

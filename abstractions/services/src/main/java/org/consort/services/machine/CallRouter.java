@@ -125,8 +125,13 @@ final class CallRouter {
                 : new OutcomeUnknownException(outcome.toString());
     }
 
-    void refuse(Optional<PendingCall> caller, EntryCodec.Refusal why) {
-        caller.ifPresent(waiting -> fail(waiting, new NotExecutedException(why.reason(), why.detail())));
+    /** The log has refused the request with this token. */
+    void refuse(Optional<PendingCall> caller, long token, EntryCodec.Refusal why) {
+        caller.ifPresent(waiting -> fail(
+                waiting,
+                registry.callers()
+                        .refused(token, new Outcome.NotExecuted<>(why.reason(), why.detail()))
+                        .exception()));
     }
 
     /** Completes a call. */

@@ -265,7 +265,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         Optional<PendingCall> caller = router.caller(entry, token);
         ReplicatedService service = services.get(name);
         if (service == null) {
-            router.refuse(caller, noSuchService(name));
+            router.refuse(caller, token, noSuchService(name));
             return;
         }
         int checksum = id.isEmpty() ? 0 : CallIds.checksum(call.request());
@@ -274,6 +274,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         if (first.isPresent() && first.get().checksum != checksum) {
             router.refuse(
                     caller,
+                    token,
                     new EntryCodec.Refusal(
                             Outcome.Reason.REFUSED,
                             "the ID '" + id
@@ -281,7 +282,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         } else if (first.isPresent()) {
             caller.ifPresent(waiting -> service.repeat(first.get(), waiting));
         } else {
-            service.call(call, encoding).ifPresentOrElse(why -> router.refuse(caller, why), () -> {
+            service.call(call, encoding).ifPresentOrElse(why -> router.refuse(caller, token, why), () -> {
                 if (!id.isEmpty()) {
                     service.ids().add(id, index, checksum);
                 }
@@ -295,7 +296,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         service(name)
                 .ifPresentOrElse(
                         service -> service.checkpoints().requestForUser(caller),
-                        () -> router.refuse(caller, noSuchService(name)));
+                        () -> router.refuse(caller, token, noSuchService(name)));
     }
 
     private static EntryCodec.Refusal noSuchService(String service) {
@@ -355,6 +356,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     public void viewChanged(View next) {
         enter();
         registry.reaches(this, next);
+        registry.callers().viewChanged(next);
         boolean joins = !isMember();
         // A machine's first view may be older than its state.
         index = Math.max(index, next.index());

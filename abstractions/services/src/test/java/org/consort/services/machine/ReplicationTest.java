@@ -261,6 +261,18 @@ class ReplicationTest {
         }
     }
 
+    /** The other side of the partition may have executed the call, so a retry could execute it twice. */
+    @Test
+    void a_call_that_is_refused_after_the_group_has_split_has_an_unknown_outcome() {
+        Cluster cluster = cluster("active", 2, 1);
+        CompletableFuture<Integer> onItsWay = add(cluster, 1, "x");
+        cluster.changeLine();
+        cluster.crash(0);
+
+        assertInstanceOf(OutcomeUnknownException.class, failure(cluster, onItsWay));
+        assertInstanceOf(NotExecutedException.class, failure(cluster, add(cluster, 0, "later")));
+    }
+
     @Test
     void a_call_of_nobody_is_surely_not_executed() {
         Cluster cluster = cluster("active", 2, 1);
