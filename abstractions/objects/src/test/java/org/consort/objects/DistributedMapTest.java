@@ -112,7 +112,7 @@ class DistributedMapTest {
         map.put("put", 2L);
         map.withTimeToLive(Duration.ofDays(1)).merge("renewed", 1L, Long::sum);
 
-        // A merge returns 1 only if the entry has expired.
+        // Each merge adds 1 to the value, so the result is 1 only after the entry has expired.
         Caller.awaitAt(consort.group("a"), () -> Long.valueOf(1).equals(map.merge("merged", 1L, Long::sum)));
 
         assertEquals(Set.of("put", "merged", "renewed"), map.keySet());

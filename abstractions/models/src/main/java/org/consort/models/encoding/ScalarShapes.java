@@ -95,9 +95,9 @@ final class ScalarShapes {
         if (type.isEnum()) {
             return parser(type).map(parser -> constant(type, parser));
         }
-        Function<Object, String> format = Object::toString;
         return Optional.ofNullable(ALL.get(type))
-                .or(() -> parser(type).map(parser -> text(format.compose(type::cast), parser)));
+                .or(() -> parser(type)
+                        .map(parser -> text(value -> type.cast(value).toString(), parser)));
     }
 
     /** The parser of a type whose values are encoded as text. */

@@ -39,7 +39,7 @@ final class ValueWriter {
         return encode(shape, value, selected);
     }
 
-    /** Encodes a part of the current value separately, with the selection within that part. */
+    /** Encodes a nested value into its own array. Only its parts that {@code within} selects are written. */
     byte[] encode(Shape shape, @Nullable Object value, Components within) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         ValueWriter nested = new ValueWriter(bytes, within);

@@ -212,7 +212,8 @@ final class AttachedObject implements ObjectExecutor.Listener {
         executor.save(
                 limitBytes,
                 mayBeTooLarge,
-                // The state also includes an attempt that had no index yet when the save was requested.
+                // A primary may have executed calls whose outcome reached the log only after this request. The saved
+                // state includes these calls, so the checkpoint gets the index of their outcome.
                 saved -> whenConfirmed(() -> then.accept(
                         new ObjectExecutor.Saved(Math.max(index, releasedAttempt), saved.state(), saved.failure()))));
     }

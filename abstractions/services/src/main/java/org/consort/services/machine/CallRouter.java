@@ -111,17 +111,12 @@ final class CallRouter {
                 // If the call is in the log, the state machine has taken over the pending call.
                 .thenAccept(outcome -> registry.callers()
                         .take(token)
-                        .ifPresent(left -> left.result().completeExceptionally(failure(outcome))));
+                        .ifPresent(left -> left.result().completeExceptionally(counted(failure(outcome)))));
     }
 
-    private ConsortException failure(Outcome<ByteBuffer> outcome) {
-        if (outcome instanceof Outcome.NotExecuted<?> no) {
-            registry.counters().refused.increment();
-            return no.exception();
-        }
-        registry.counters().unknown.increment();
-        return outcome instanceof Outcome.Unknown<?> unknown
-                ? unknown.exception()
+    private static ConsortException failure(Outcome<ByteBuffer> outcome) {
+        return outcome instanceof Outcome.Failure<?> failure
+                ? failure.exception()
                 : new OutcomeUnknownException(outcome.toString());
     }
 
@@ -148,12 +143,17 @@ final class CallRouter {
     }
 
     void fail(PendingCall caller, ConsortException failure) {
+        counted(failure);
+        run(caller, () -> caller.result().completeExceptionally(failure));
+    }
+
+    private ConsortException counted(ConsortException failure) {
         if (failure instanceof NotExecutedException) {
             registry.counters().refused.increment();
         } else {
             registry.counters().unknown.increment();
         }
-        run(caller, () -> caller.result().completeExceptionally(failure));
+        return failure;
     }
 
     private void run(PendingCall caller, Runnable telling) {

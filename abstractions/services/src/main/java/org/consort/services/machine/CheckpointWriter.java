@@ -26,6 +26,7 @@ final class CheckpointWriter {
 
     private static final int TAKEOVER_TICKS = 20;
     private static final int MAX_RETRY_TICKS = 60;
+    private static final int MAX_DOUBLINGS = 8;
 
     /** A saved state that is being written. */
     private static final class Upload {
@@ -105,7 +106,7 @@ final class CheckpointWriter {
             return false;
         } else if (ownIncoming().isPresent()) {
             // An earlier version of the bundle, or an earlier object, has begun this checkpoint.
-            submit(EntryCodec.checkpointFailed(service.name(), service.generation(), "", 0));
+            abandonIncoming();
             return false;
         }
         int failures = service.checkpoints().failures().count();
@@ -119,7 +120,7 @@ final class CheckpointWriter {
         if (rank < 0 || role == Role.READY && !object.hasBegun()) {
             return false;
         }
-        int rounds = Math.min(failures / writers.size(), Long.BYTES);
+        int rounds = Math.min(failures / writers.size(), MAX_DOUBLINGS);
         int delayTicks = Math.floorMod(rank - failures, writers.size()) * TAKEOVER_TICKS
                 + (rounds == 0 ? 0 : Math.min(1 << rounds, MAX_RETRY_TICKS));
         if (waitedTicks < delayTicks) {
@@ -159,6 +160,11 @@ final class CheckpointWriter {
         }
     }
 
+    /** Makes the log drop the chunks that this member has written. That does not count as a failed checkpoint. */
+    private void abandonIncoming() {
+        submit(EntryCodec.checkpointFailed(service.name(), service.generation(), "", 0));
+    }
+
     private Optional<ServiceState.Incoming> ownIncoming() {
         return service.state().incoming().filter(partial -> partial.writer().equals(service.self()));
     }
@@ -186,7 +192,7 @@ final class CheckpointWriter {
                 || received == 0 && ownIncoming().isPresent()) {
             // The log has dropped the first chunks, or holds another checkpoint of this member.
             upload = upload.filter(each -> next == own.submitted.size());
-            submit(EntryCodec.checkpointFailed(service.name(), service.generation(), "", 0));
+            abandonIncoming();
         } else if (!own.submitted.isEmpty()) {
             own.submitted.forEach(chunk -> submit(EntryCodec.chunk(service.name(), service.generation(), chunk)));
         } else {

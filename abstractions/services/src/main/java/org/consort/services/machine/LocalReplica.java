@@ -21,8 +21,9 @@ final class LocalReplica {
 
     private static final int FIRST_RETRY_TICKS = 2;
     private static final int MAX_RETRY_TICKS = 600;
+    private static final int MAX_DOUBLINGS = 16;
 
-    /** After serving for this long, an object's earlier failures no longer count. */
+    /** If an object fails after it has served for this long, the pause before its retry is the shortest again. */
     private static final long STABLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final ServicesStateMachine machine;
@@ -375,7 +376,7 @@ final class LocalReplica {
     private void fail(String reason, Throwable cause) {
         failedStart = isServing ? OptionalLong.empty() : checkpointIndex();
         boolean wasStable = isServing && machine.context().nanoTime() - servingSinceNanos > STABLE_NANOS;
-        failures = wasStable ? 1 : Math.min(failures + 1, Short.SIZE);
+        failures = wasStable ? 1 : Math.min(failures + 1, MAX_DOUBLINGS);
         retryTicks = Math.min(1 << failures, MAX_RETRY_TICKS);
         acceptsReplay = false;
         machine.counters().failures.increment();

@@ -197,7 +197,7 @@ final class RegisteredObject {
         hasLoaded = true;
     }
 
-    /** Whether the object has failed halfway through a change of its state. */
+    /** Whether the object has failed after it began to follow a service, and so may be in any state. */
     boolean isStateUnknown() {
         return hasLoaded && isStateful() && failure.isPresent();
     }

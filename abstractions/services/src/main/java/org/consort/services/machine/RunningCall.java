@@ -53,7 +53,7 @@ final class RunningCall {
         }
     }
 
-    /** Whether callers with the default timeout have given up by now. */
+    /** Whether the call has run for at least {@link Services#DEFAULT_TIMEOUT}. */
     boolean isOverdue() {
         return seconds.get() >= Services.DEFAULT_TIMEOUT.toSeconds();
     }

@@ -203,7 +203,7 @@ final class ServiceState {
         return checkpoint.sizeBytes() + Math.max(checkpoint.sizeBytes() / 2, operationBytes);
     }
 
-    /** Returns a copy that later entries don't change. It shares all bytes with this state. */
+    /** Returns a copy for a snapshot. Later log entries don't affect the copy. The byte arrays are shared. */
     ServiceState copy() {
         ServiceState copy = new ServiceState(0);
         copy.checkpoint = checkpoint;
