@@ -45,6 +45,11 @@ final class CallRouter {
         order(caller, token -> EntryCodec.checkpoint(caller.service(), token));
     }
 
+    /** Removes a service with its state. */
+    void remove(PendingCall caller) {
+        order(caller, token -> EntryCodec.remove(caller.service(), token));
+    }
+
     /** See {@link org.consort.service.Services#acceptReplay}. */
     void acceptReplay(PendingCall caller) {
         localRequests.add(caller);

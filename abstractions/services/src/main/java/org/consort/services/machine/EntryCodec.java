@@ -2,10 +2,7 @@ package org.consort.services.machine;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
-import org.consort.ConsortException;
 import org.consort.Outcome;
-import org.consort.models.Responses;
 import org.consort.spi.ByteWriter;
 
 /** Encodes log entries. The first byte is the kind of entry. */
@@ -96,8 +93,8 @@ final class EntryCodec {
         return out.buffer();
     }
 
-    static ByteBuffer remove(String service) {
-        return entry(REMOVE, 0).putText(service).buffer();
+    static ByteBuffer remove(String service, long token) {
+        return entry(REMOVE, 0).putText(service).putLong(token).buffer();
     }
 
     static ByteBuffer checkpoint(String service, long token) {
@@ -140,13 +137,6 @@ final class EntryCodec {
                 .putLong(checkpoint)
                 .putLong(sizeBytes)
                 .buffer();
-    }
-
-    /** Why a request was not executed, or may not have been; empty if it was. */
-    static Optional<ConsortException> failure(Outcome<ByteBuffer> outcome) {
-        return Responses.outcome(outcome) instanceof Outcome.Failure<?> failure
-                ? Optional.of(failure.exception())
-                : Optional.empty();
     }
 
     /** Begins an entry that is ignored if the service has been founded again meanwhile. */

@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.NotExecutedException;
@@ -132,17 +131,7 @@ final class ServicesApi implements Services, ServiceInvoker {
 
     @Override
     public CompletableFuture<Void> remove(String name) {
-        Optional<ServicesStateMachine> at = registry.serving();
-        if (at.isEmpty()) {
-            return CallbackFuture.failed(notYet());
-        }
-        CompletableFuture<Void> removed = at.get().context().future();
-        at.get()
-                .context()
-                .submit(EntryCodec.remove(checkName(name)), Delivery.ATOMIC)
-                .thenAccept(outcome -> EntryCodec.failure(outcome)
-                        .ifPresentOrElse(removed::completeExceptionally, () -> removed.complete(null)));
-        return removed;
+        return request(name, CallRouter::remove).thenAccept(done -> {});
     }
 
     private NotExecutedException notYet() {

@@ -153,9 +153,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                         .ifPresent(service -> service.published(in.getLong(), in.getRest(Limits.RESULT_BYTES)));
             case EntryCodec.REPLICATE -> replicate(entry.sender(), ReplicaRequest.read(in));
             case EntryCodec.SERVE, EntryCodec.RETIRE -> changeRole(entry.sender(), kind, in);
-            case EntryCodec.REMOVE -> {
-                return remove(in.getText(Limits.NAME_BYTES));
-            }
+            case EntryCodec.REMOVE -> remove(entry, in.getText(Limits.NAME_BYTES), in.getLong());
             case EntryCodec.CHECKPOINT -> checkpoint(entry, in.getText(Limits.NAME_BYTES), in.getLong());
             case EntryCodec.LEAVE -> {
                 boolean blocksGroup = in.getFlag();
@@ -219,21 +217,28 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         return Responses.notExecuted(Outcome.Reason.REFUSED, "the entry is invalid: " + why);
     }
 
-    private ByteBuffer remove(String name) {
+    private void remove(Entry entry, String name, long token) {
+        Optional<PendingCall> caller = router.caller(entry, token);
         ReplicatedService service = services.get(name);
         if (service == null) {
-            return Responses.notExecuted(Outcome.Reason.NO_SUCH_TARGET, "there is no service '" + name + "'");
+            router.refuse(
+                    caller,
+                    token,
+                    new EntryCodec.Refusal(Outcome.Reason.NO_SUCH_TARGET, "there is no service '" + name + "'"));
+        } else if (!service.replicas().isEmpty()) {
+            List<MemberId> users =
+                    service.replicas().all().stream().map(Replica::member).toList();
+            router.refuse(
+                    caller,
+                    token,
+                    new EntryCodec.Refusal(
+                            Outcome.Reason.REFUSED,
+                            "service '" + name + "' has objects on " + users + ": close their registrations first"));
+        } else {
+            remove(service, "service '" + name + "' was removed");
+            changed(name);
+            caller.ifPresent(waiting -> router.answer(waiting, new byte[0]));
         }
-        List<MemberId> users =
-                service.replicas().all().stream().map(Replica::member).toList();
-        if (!users.isEmpty()) {
-            return Responses.notExecuted(
-                    Outcome.Reason.REFUSED,
-                    "service '" + name + "' has objects on " + users + ": close their registrations first");
-        }
-        remove(service, "service '" + name + "' was removed");
-        changed(name);
-        return NOTHING;
     }
 
     private void remove(ReplicatedService service, String why) {

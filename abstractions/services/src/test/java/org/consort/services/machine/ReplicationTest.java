@@ -274,6 +274,18 @@ class ReplicationTest {
     }
 
     @Test
+    void a_removal_that_is_refused_after_the_group_has_split_has_an_unknown_outcome() {
+        Cluster cluster = cluster("active", 2, 1);
+        String name = cluster.at(1).list().keySet().iterator().next();
+        CompletableFuture<Void> onItsWay = cluster.at(1).remove(name);
+        cluster.changeLine();
+
+        assertInstanceOf(OutcomeUnknownException.class, cluster.failure(onItsWay));
+        assertInstanceOf(
+                NotExecutedException.class, cluster.failure(cluster.at(1).remove(name)));
+    }
+
+    @Test
     void a_call_of_nobody_is_surely_not_executed() {
         Cluster cluster = cluster("active", 2, 1);
         NotExecutedException none = assertInstanceOf(
