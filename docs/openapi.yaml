@@ -739,6 +739,7 @@ paths:
                         replicas: { type: array, items: { type: string }, description: "The members whose objects serve" }
                         inactive: { type: array, items: { type: string }, description: "The other replicas, as MEMBER:ROLE" }
                         calls: { type: integer }
+                        release: { type: string }
                         mismatches: { type: integer }
                         detail: { type: string, description: "Why this node's object does not serve; may be empty" }
         default: { $ref: "#/components/responses/Problem" }

@@ -21,6 +21,7 @@ public final class ServiceBuilder<T> {
     private boolean stateless;
     private Optional<ValueEncoding> encoding = Optional.empty();
     private Map<String, Object> properties = Map.of();
+    private Optional<String> release = Optional.empty();
 
     ServiceBuilder(Services services, Class<T> type, String name, T object) {
         this.services = services;
@@ -57,9 +58,33 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Registers the object with active replication: every replica executes every call, in log order. The object must be
-     * deterministic. A caller gets a result when a majority of the replicas has computed it. A replica with another
-     * result is ejected from the service, and returns with the state of the others.
+     * Names the release of a stateful {@link #active} object; other objects ignore the name. Objects with the same
+     * release name must apply the same rules: each call must have the same effect and the same result in all of them.
+     * Only the replicas of one release serve at a time, and no release replays the calls of another release.
+     *
+     * <p>The default name is a fingerprint of the object's code and parameters:
+     *
+     * <ul>
+     *   <li>The code is the object's class, the classes from the same JAR whose instances are in its final fields, and
+     *       all classes that these classes refer to and that their class loader can read. It excludes the JDK, OSGi,
+     *       SLF4J and Consort.
+     *   <li>The parameters are the primitive values, enum constants, big numbers and durations in the object's final
+     *       fields, including those in records. Transient fields are ignored.
+     * </ul>
+     *
+     * <p>Name the release if the rules depend on anything else that is not part of the saved state.
+     *
+     * @param releaseName 1 to 128 printable ASCII characters
+     */
+    public ServiceBuilder<T> release(String releaseName) {
+        release = Optional.of(releaseName);
+        return this;
+    }
+
+    /**
+     * Registers the object with active replication: every replica of the serving {@link #release} executes every call,
+     * in log order. The object must be deterministic. A caller gets a result when a majority of the replicas has
+     * computed it. A replica with another result is ejected from the service, and returns with the state of the others.
      *
      * @throws IllegalArgumentException see {@link Services#register}
      */
@@ -79,7 +104,8 @@ public final class ServiceBuilder<T> {
 
     /** Registers the object with the replication algorithm of this name. */
     public Registration using(String algorithm) {
-        return services.register(new ServiceSpec<>(type, name, object, algorithm, stateless, encoding, properties));
+        return services.register(
+                new ServiceSpec<>(type, name, object, algorithm, stateless, encoding, properties, release));
     }
 
     /**

@@ -34,7 +34,9 @@ public record ServiceInfo(
         /** Its object is waiting for a checkpoint, or is loading the state. */
         LOADING,
         /** Its object was withdrawn, and it is writing the object's last checkpoint. */
-        SAVING
+        SAVING,
+        /** Its object executes no calls, because another {@linkplain ServiceBuilder#release release} serves. */
+        STANDBY
     }
 
     /**
@@ -42,9 +44,11 @@ public record ServiceInfo(
      *
      * @param member the member
      * @param role its role
+     * @param release the {@linkplain ServiceBuilder#release release} of its object; empty unless the service is
+     *     stateful and {@code active}
      * @param properties the properties with which its object was registered; empty if it has none
      */
-    public record Replica(MemberId member, Role role, Map<String, Object> properties) {
+    public record Replica(MemberId member, Role role, String release, Map<String, Object> properties) {
 
         /** Copies the properties. */
         public Replica {

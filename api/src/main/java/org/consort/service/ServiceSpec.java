@@ -15,6 +15,7 @@ import org.consort.spi.replication.ValueEncoding;
  * @param stateless whether it keeps no state between calls
  * @param encoding the encoding of arguments and results; empty for the default
  * @param properties the replica's properties; see {@link ServiceBuilder#properties}
+ * @param release the name of the object's release; empty for the default. See {@link ServiceBuilder#release}
  */
 public record ServiceSpec<T>(
         Class<T> type,
@@ -23,7 +24,8 @@ public record ServiceSpec<T>(
         String algorithm,
         boolean stateless,
         Optional<ValueEncoding> encoding,
-        Map<String, Object> properties) {
+        Map<String, Object> properties,
+        Optional<String> release) {
 
     /** A stateless service whose name begins with this is removed when it has lost its last replica. */
     public static final String ENDPOINT_PREFIX = "endpoint.";
@@ -43,6 +45,7 @@ public record ServiceSpec<T>(
         Objects.requireNonNull(algorithm);
         properties = Map.copyOf(properties);
         ServiceNames.check(name);
+        release.ifPresent(ServiceNames::checkRelease);
         if (!type.isInterface()) {
             throw new IllegalArgumentException(
                     "service '" + name + "': " + type.getName() + " is not an interface; callers get proxies of one");

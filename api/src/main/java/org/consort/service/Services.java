@@ -54,8 +54,9 @@ public interface Services {
      * <p>Closing the registration of a stateful {@code active} object blocks. It waits up to 30 seconds for the running
      * call, and then saves a last checkpoint, so that the next object executes no call again.
      *
-     * @throws IllegalArgumentException if the interface has a type that can't be encoded, or the algorithm is not
-     *     installed at this node
+     * @throws IllegalArgumentException if the interface has a type that can't be encoded, the algorithm is not
+     *     installed at this node, or the {@linkplain ServiceBuilder#release release} has no name and the object's code
+     *     or parameters can't be read
      * @throws IllegalStateException if another object with the same name is registered at this node, or this object is
      *     registered with settings that differ in more than its {@linkplain ServiceSpec#properties properties}
      */
@@ -74,9 +75,11 @@ public interface Services {
     Registration install(ValueEncoding encoding);
 
     /**
-     * Completes when this node's replica has loaded the service's state, and serves. Fails with an
-     * {@link IllegalStateException} if the group refuses the replica, or if the object has failed and has not started
-     * again. Fails with a {@link NotExecutedException} if this node leaves the group or has left it.
+     * Completes when this node's replica has loaded the service's state, and either serves or stands by while another
+     * {@linkplain ServiceBuilder#release release} serves. Fails with an {@link IllegalStateException} if the group
+     * refuses the replica, if the replica would have to replay the calls of another release, or if the object has
+     * failed and has not started again. Fails with a {@link NotExecutedException} if this node leaves the group or has
+     * left it.
      */
     CompletableFuture<ServiceInfo> ready(String name);
 
@@ -90,12 +93,15 @@ public interface Services {
     CompletableFuture<Void> checkpoint(String name);
 
     /**
-     * Lets this node's object serve although its replay of the calls since the last checkpoint gave other results than
-     * the callers got. <b>Acknowledged results may no longer be true afterwards.</b> The safe alternative is to start
-     * the release that executed those calls.
+     * Overrides the check that stops this node's object from replaying the calls since the last checkpoint. <b>Effects
+     * of acknowledged calls may be lost.</b> The safe alternative is to start the release that executed those calls.
      *
-     * @return like {@link #ready}. Fails with {@link NotExecutedException} unless this node's object is waiting because
-     *     its replay differs
+     * <p>There are two checks, and each needs its own request. First, the object must have the
+     * {@linkplain ServiceBuilder#release release} that executed the calls. Second, the replay must give the results
+     * that the callers got.
+     *
+     * @return like {@link #ready}. Fails with {@link NotExecutedException} unless one of these checks has stopped this
+     *     node's object
      */
     CompletableFuture<ServiceInfo> acceptReplay(String name);
 

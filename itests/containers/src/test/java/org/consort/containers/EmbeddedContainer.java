@@ -164,6 +164,18 @@ final class EmbeddedContainer implements AutoCloseable {
         return framework.getBundleContext().registerService(type, object, FrameworkUtil.asDictionary(properties));
     }
 
+    /** A class of Consort's API, as the bundles of this container see it. */
+    Class<?> apiClass(String name) throws Exception {
+        awaitService("org.consort.Group", "");
+        return find("org.consort.Group", "")
+                .iterator()
+                .next()
+                .getBundle()
+                .loadClass("org.consort.Group")
+                .getClassLoader()
+                .loadClass(name);
+    }
+
     /** The problems that the container reports for files in {@code deploy/} that it does not use. */
     List<?> deployProblems() throws Exception {
         ServiceReference<?> reference =

@@ -303,7 +303,7 @@ class FrozenFilesTest {
 
     private static Till till(Group group, String name) {
         Services services = group.get(Services.class);
-        services.replicate(Till.class, name, new CountingTill()).active();
+        services.replicate(Till.class, name, new CountingTill()).release("1").active();
         services.ready(name).join();
         return services.proxy(Till.class, name);
     }

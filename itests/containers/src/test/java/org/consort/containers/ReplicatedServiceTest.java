@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntBinaryOperator;
+import java.util.function.IntSupplier;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
@@ -137,7 +139,39 @@ class ReplicatedServiceTest extends ContainerFixture {
         assertEquals(ServiceException.REMOTE, gone.getType());
         assertTrue(gone.getCause().toString().contains("NO_SUCH_TARGET"), gone.toString());
 
+        aProxyStaysRegisteredWhileAnotherReleaseTakesOver();
         servicesForAnyProviderAreEndpoints();
+    }
+
+    private void aProxyStaysRegisteredWhileAnotherReleaseTakesOver() throws Exception {
+        List<Object> proxyIds = new ArrayList<>();
+        for (int release = 0; release < 2; release++) {
+            EmbeddedContainer container = containers.get(release);
+            Class<?> replicated = container.apiClass("org.consort.service.Replicated");
+            int answer = release;
+            Object object = Proxy.newProxyInstance(
+                    replicated.getClassLoader(),
+                    new Class<?>[] {IntSupplier.class, replicated},
+                    (self, method, arguments) -> method.getName().equals("equals") ? self == arguments[0] : answer);
+            container.register(
+                    IntSupplier.class,
+                    (IntSupplier) object,
+                    Map.of(
+                            "service.exported.interfaces", "*",
+                            "service.exported.configs", "consort.active",
+                            "consort.group", "test",
+                            "consort.service.release", release));
+
+            String filter = "(&(service.imported=true)(consort.service.release=" + release + "))";
+            proxyIds.add(containers
+                    .get(0)
+                    .awaitService(IntSupplier.class.getName(), filter)
+                    .get("service.id"));
+            assertEquals(
+                    release,
+                    containers.get(0).service(IntSupplier.class, filter).getAsInt());
+        }
+        assertEquals(proxyIds.get(0), proxyIds.get(1));
     }
 
     /** Not replicated: each of its objects is a service of its own. */

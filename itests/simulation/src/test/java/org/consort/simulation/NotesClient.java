@@ -122,7 +122,8 @@ final class NotesClient {
         ServiceInfo info = services.list().get(service);
         return registered.containsKey(service)
                 && info != null
-                && info.replicas().contains(new ServiceInfo.Replica(self, ServiceInfo.Role.READY, Map.of()));
+                && info.replicas().stream()
+                        .anyMatch(replica -> replica.member().equals(self) && replica.role() == ServiceInfo.Role.READY);
     }
 
     /**

@@ -511,13 +511,13 @@ final class OperatorRun {
         return false;
     }
 
-    /** Follows the message of a replay that differs: some earlier release has executed these calls. */
+    /** Follows the message of a replay that is refused: some earlier release has executed these calls. */
     private void resolveReplay(ReleaseRules releases) {
         SimMachine machine = roster.get(0);
         Release wanted = releases.installed(machine);
-        releases.count("differing replays");
+        releases.count("refused replays");
         for (Release earlier : releases.workingReleases()) {
-            tell("the replay differs; " + machine.name() + " tries " + earlier);
+            tell("the replay is refused; " + machine.name() + " tries " + earlier);
             releases.install(machine, earlier);
             atOnce(List.of(machine), releases::replaceObject);
             await(

@@ -6,12 +6,14 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consort.Registration;
 import org.consort.service.ReadOnly;
 import org.consort.service.Replicated;
+import org.consort.service.ServiceBuilder;
 import org.consort.service.Services;
 
 /**
@@ -36,6 +38,8 @@ record Release(int mostPerOrder, boolean hasNewTypes, boolean canLoad) {
     interface Inventory {
         CompletableFuture<Receipt> reserve(Order order);
 
+        CompletableFuture<Void> reserveSilently(String id, int quantity);
+
         @ReadOnly
         CompletableFuture<List<String>> accepted();
     }
@@ -47,17 +51,19 @@ record Release(int mostPerOrder, boolean hasNewTypes, boolean canLoad) {
     interface NewInventory {
         CompletableFuture<SignedReceipt> reserve(UrgentOrder order);
 
+        CompletableFuture<Void> reserveSilently(String id, int quantity);
+
         @ReadOnly
         CompletableFuture<List<String>> accepted();
     }
 
     /** Registers a new object, which reports the ID of each order that it executes. */
-    Registration register(Services services, String algorithm, Consumer<String> executes) {
-        return hasNewTypes
+    Registration register(Services services, String algorithm, Optional<String> name, Consumer<String> executes) {
+        ServiceBuilder<?> builder = hasNewTypes
                 ? services.replicate(NewInventory.class, SERVICE, new NewWarehouse(this, executes))
-                        .using(algorithm)
-                : services.replicate(Inventory.class, SERVICE, new OldWarehouse(this, executes))
-                        .using(algorithm);
+                : services.replicate(Inventory.class, SERVICE, new OldWarehouse(this, executes));
+        name.ifPresent(builder::release);
+        return builder.using(algorithm);
     }
 
     /** Places an order with this release's interface, and returns its position. */
@@ -69,6 +75,11 @@ record Release(int mostPerOrder, boolean hasNewTypes, boolean canLoad) {
                 : services.proxy(Inventory.class, SERVICE)
                         .reserve(new Order(id, quantity))
                         .thenApply(Receipt::position);
+    }
+
+    /** Places an order with a method whose result does not show whether the order was accepted. */
+    static CompletableFuture<Void> reserveSilently(Services services, String id, int quantity) {
+        return services.proxy(Inventory.class, SERVICE).reserveSilently(id, quantity);
     }
 
     static CompletableFuture<List<String>> accepted(Services services) {
@@ -93,6 +104,11 @@ record Release(int mostPerOrder, boolean hasNewTypes, boolean canLoad) {
             }
             accepted.add(isUrgent ? id + "!" : id);
             return accepted.size();
+        }
+
+        public CompletableFuture<Void> reserveSilently(String id, int quantity) {
+            reserve(id, quantity, false);
+            return CompletableFuture.completedFuture(null);
         }
 
         public CompletableFuture<List<String>> accepted() {

@@ -15,7 +15,11 @@ import org.consort.spi.model.StateMachineContext;
 enum ReleaseFlaw {
     /** No flaw. */
     NONE,
-    /** A node leaves without a checkpoint, and a new object replays the calls since the last checkpoint. */
+    /** Releases are not told apart, so only the results of their calls are compared. */
+    MIXED_RELEASES,
+    /**
+     * In addition, a node leaves without a checkpoint, and a new object replays the calls since the last checkpoint.
+     */
     REPLAY,
     /** The same, and nothing stops a replay whose results differ. */
     UNCHECKED_REPLAY,
@@ -24,9 +28,13 @@ enum ReleaseFlaw {
 
     private static final int REPLICATE = 2;
 
+    boolean mixesReleases() {
+        return this == MIXED_RELEASES || this == REPLAY || this == UNCHECKED_REPLAY;
+    }
+
     /** The services model with this flaw. */
     ModelFactory services() {
-        return this == NONE
+        return this == NONE || this == MIXED_RELEASES
                 ? new ServicesFactory()
                 : new WrappedFactory(new ServicesFactory()) {
                     @Override

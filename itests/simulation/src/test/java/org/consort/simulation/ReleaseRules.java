@@ -1,8 +1,8 @@
 package org.consort.simulation;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Group.Condition.Kind;
 import org.consort.NotExecutedException;
@@ -29,18 +28,14 @@ import org.consort.testkit.sim.VirtualClock;
  *
  * <ul>
  *   <li><em>True</em>: every acknowledged result stays true, and reads are linearizable.
- *   <li><em>Once</em>: without a fault, no object executes a call that was acknowledged before the object existed.
+ *   <li><em>Once</em>: without a fault, no object executes a call that was acknowledged before the object existed. Even
+ *       with faults, no release with another rule executes an acknowledged call.
  *   <li><em>Honest</em>: a node whose object can't load the state is never ready.
  * </ul>
  */
 final class ReleaseRules {
     private static final long CALL_GAP_NANOS = 60 * VirtualClock.MILLI;
-
-    /**
-     * Each order that two running releases disagree about ejects a replica, and doubles its pause. A rollout that met
-     * many such orders would stop, as it should.
-     */
-    private static final int DISPUTED_ORDERS = 2;
+    private static final int UNKNOWN_POSITION = -1;
 
     /** The application in one container. */
     private static final class Instance {
@@ -61,17 +56,36 @@ final class ReleaseRules {
         }
     }
 
-    /** @param time counts all acknowledgements */
-    private record Acknowledged(int position, long time) {}
+    /**
+     * @param position see {@link Release.Receipt}; or {@link #UNKNOWN_POSITION}
+     * @param time counts all acknowledgements
+     */
+    private record Acknowledged(int position, int quantity, long time) {
+
+        /** A large order without a receipt may have been refused. Only reads can promise that it was accepted. */
+        boolean isTrueAt(int actualPosition) {
+            return position == UNKNOWN_POSITION
+                    ? actualPosition > 0 || quantity > Release.SMALL_ORDER
+                    : actualPosition == position;
+        }
+    }
 
     private final SeededRandom random;
     private final VirtualClock clock;
     private final String algorithm;
     private final ReleaseFlaw flaw;
+
+    /** Whether orders have no results, so that comparing the results can't reveal a changed rule. */
+    private final boolean isSilent;
+
+    /** Whether releases are named after their rule, so that releases with different types serve together. */
+    private final boolean namesReleases;
+
     private final Map<SimMachine, Instance> instances = new HashMap<>();
     private final Map<SimMachine, Release> installed = new HashMap<>();
     private final List<Release> releases = new ArrayList<>(List.of(new Release(10, false, true)));
     private final Map<String, Acknowledged> acknowledged = new TreeMap<>();
+    private final Map<String, Set<Integer>> appliedRules = new HashMap<>();
     private final Set<String> notExecuted = new TreeSet<>();
     private final List<String> violations = new ArrayList<>();
     private final Map<String, Integer> counts = new TreeMap<>();
@@ -83,7 +97,6 @@ final class ReleaseRules {
     private int acknowledgedPositions;
     private long time;
     private int orders;
-    private int disputedOrders;
     private boolean isCalling = true;
     private boolean mayLose;
     private boolean mayReplay;
@@ -93,6 +106,8 @@ final class ReleaseRules {
         this.clock = clock;
         this.flaw = flaw;
         this.algorithm = flaw != ReleaseFlaw.NONE || random.chance(0.8) ? ServiceSpec.ACTIVE : ServiceSpec.HOT_STANDBY;
+        this.isSilent = flaw == ReleaseFlaw.MIXED_RELEASES || random.chance(0.5);
+        this.namesReleases = random.chance(0.3);
     }
 
     /** How often each notable situation has occurred. */
@@ -120,7 +135,6 @@ final class ReleaseRules {
         Release next = new Release(
                 random.pick(List.of(3, 5, 10)), current.hasNewTypes() ^ random.chance(0.4), random.chance(0.8));
         releases.add(0, next);
-        disputedOrders = 0;
         return next;
     }
 
@@ -204,15 +218,33 @@ final class ReleaseRules {
             return;
         }
         long created = time;
-        instance.object = Optional.of(instance.release.register(instance.services(), algorithm, id -> {
-            Acknowledged earlier = acknowledged.get(id);
-            if (earlier != null && earlier.time() <= created) {
-                count("replayed calls");
-                if (!mayReplay && flaw != ReleaseFlaw.UNCHECKED_REPLAY) {
-                    violations.add("Once: a new object at " + machine.name() + " has executed " + id + " again");
-                }
-            }
-        }));
+        instance.object =
+                Optional.of(instance.release.register(instance.services(), algorithm, name(instance.release), id -> {
+                    if (flaw == ReleaseFlaw.NONE && algorithm.equals(ServiceSpec.ACTIVE)) {
+                        checkRule(id, instance.release);
+                    }
+                    Acknowledged earlier = acknowledged.get(id);
+                    if (earlier != null && earlier.time() <= created) {
+                        count("replayed calls");
+                        if (!mayReplay && flaw != ReleaseFlaw.UNCHECKED_REPLAY) {
+                            violations.add(
+                                    "Once: a new object at " + machine.name() + " has executed " + id + " again");
+                        }
+                    }
+                }));
+    }
+
+    private void checkRule(String id, Release release) {
+        Set<Integer> rules = appliedRules.computeIfAbsent(id, first -> new TreeSet<>());
+        if (rules.add(release.mostPerOrder()) && acknowledged.containsKey(id) && !mayLose) {
+            violations.add("Once: " + release + " has executed " + id + ", which another release had answered");
+        }
+    }
+
+    private Optional<String> name(Release release) {
+        return flaw.mixesReleases()
+                ? Optional.of("any")
+                : Optional.of("limit " + release.mostPerOrder()).filter(name -> namesReleases);
     }
 
     private void call(SimMachine machine, Instance instance) {
@@ -223,25 +255,18 @@ final class ReleaseRules {
     private CompletableFuture<?> reserve(Instance instance) {
         String id = "o" + ++orders;
         int quantity = random.pick(List.of(Release.SMALL_ORDER, Release.SMALL_ORDER, 4, 8));
-        IntSummaryStatistics rules = Stream.concat(
-                        installed.values().stream(), instances.values().stream().map(each -> each.release))
-                .mapToInt(Release::mostPerOrder)
-                .summaryStatistics();
-        if (quantity > rules.getMin() && quantity <= rules.getMax() && ++disputedOrders > DISPUTED_ORDERS) {
-            quantity = Release.SMALL_ORDER;
-        }
-        int ordered = quantity;
-        return instance.release
-                .reserve(instance.services(), id, quantity, random.chance(0.3))
-                .whenComplete((position, failure) -> {
-                    if (failure == null) {
-                        acknowledge(id, position, ordered);
-                    } else if (cause(failure) instanceof NotExecutedException) {
-                        notExecuted.add(id);
-                    } else if (!(cause(failure) instanceof OutcomeUnknownException)) {
-                        violations.add("True: " + id + " has failed with " + failure);
-                    }
-                });
+        CompletableFuture<Integer> result = isSilent
+                ? Release.reserveSilently(instance.services(), id, quantity).thenApply(done -> UNKNOWN_POSITION)
+                : instance.release.reserve(instance.services(), id, quantity, random.chance(0.3));
+        return result.whenComplete((position, failure) -> {
+            if (failure == null) {
+                acknowledge(id, position, quantity);
+            } else if (cause(failure) instanceof NotExecutedException) {
+                notExecuted.add(id);
+            } else if (!(cause(failure) instanceof OutcomeUnknownException)) {
+                violations.add("True: " + id + " has failed with " + failure);
+            }
+        });
     }
 
     private void acknowledge(String id, int position, int quantity) {
@@ -249,7 +274,7 @@ final class ReleaseRules {
         if (position == 0 && quantity == Release.SMALL_ORDER) {
             violations.add("True: " + id + " was refused, although every release accepts it");
         }
-        acknowledged.put(id, new Acknowledged(position, ++time));
+        acknowledged.put(id, new Acknowledged(position, quantity, ++time));
         acknowledgedPositions = Math.max(acknowledgedPositions, position);
     }
 
@@ -302,12 +327,15 @@ final class ReleaseRules {
         if (Set.copyOf(reads).size() > 1) {
             throw new AssertionError("True: the members read different states: " + reads);
         }
+        if (!mayLose && Collections.indexOfSubList(reads.get(0), known) != 0) {
+            throw new AssertionError("True: the state is " + reads.get(0) + ", but a read has returned " + known);
+        }
         List<String> ids = reads.get(0).stream().map(id -> id.replace("!", "")).toList();
         if (Set.copyOf(ids).size() < ids.size() || ids.stream().anyMatch(notExecuted::contains)) {
             throw new AssertionError("True: an order is there twice, or although it was not executed: " + ids);
         }
         acknowledged.entrySet().removeIf(each -> {
-            boolean isTrue = ids.indexOf(each.getKey()) + 1 == each.getValue().position();
+            boolean isTrue = each.getValue().isTrueAt(ids.indexOf(each.getKey()) + 1);
             if (!isTrue && !mayLose) {
                 throw new AssertionError("True: " + each + " is no longer true: " + ids);
             }

@@ -36,7 +36,7 @@ class ServiceReleasesTest {
 
     @ParameterizedTest
     @Tag("full")
-    @CsvSource({"REPLAY, Once", "UNCHECKED_REPLAY, True", "STALE_READS, True"})
+    @CsvSource({"MIXED_RELEASES, True", "REPLAY, Once", "UNCHECKED_REPLAY, True", "STALE_READS, True"})
     void a_planted_flaw_is_caught(ReleaseFlaw flaw, String rule) {
         for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             try {

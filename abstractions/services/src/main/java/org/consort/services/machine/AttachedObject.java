@@ -46,6 +46,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
     private int pendingOperations;
     private long pendingBytes;
     private boolean hasBegun;
+    private boolean isTrial;
     private boolean hasCaughtUp;
     private boolean isVoting;
     private boolean isOver;
@@ -117,6 +118,13 @@ final class AttachedObject implements ObjectExecutor.Listener {
         service.machine().watch(registered);
     }
 
+    /** Checks an object of another release, which must not execute calls. */
+    void beginTrial() {
+        hasBegun = true;
+        isTrial = true;
+        executor.beginTrial(service.state().checkpoint());
+    }
+
     void end() {
         isOver = true;
         executor.end();
@@ -131,7 +139,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
 
     /** @param whole the new checkpoint, if the operation contains the whole state */
     void perform(ServiceOperation operation, Optional<Checkpoint> whole) {
-        if (!hasBegun) {
+        if (!hasBegun || isTrial) {
             return;
         }
         pendingOperations++;

@@ -65,7 +65,7 @@ final class CallRouter {
                         new NotExecutedException(
                                 Outcome.Reason.REFUSED,
                                 "this node has no object of service '" + caller.service()
-                                        + "' that is waiting because its replay differs"));
+                                        + "' whose replay has to be accepted"));
             }
         });
         if (stopped.isDone()) {

@@ -80,6 +80,7 @@ final class Checkpoints {
     /** Whether a serving replica, or the founder of the service, should save its state now. */
     boolean isDue() {
         boolean isWanted = isAwaitedByReplica
+                || service.releases().needsCheckpoint()
                 || requestedIndex > state.checkpoint().through()
                 || !failures.reason().isEmpty()
                 || state.isCheckpointDue(budgetBytes());
@@ -107,6 +108,7 @@ final class Checkpoints {
         Optional<Role> role = replicas.of(writer).map(Replica::role);
         boolean isValid = role.isPresent()
                 && service.descriptor().stateful()
+                && role.get() != Role.STANDBY
                 && (role.get() != Role.LOADING || !state.hasCheckpoint())
                 && chunk.through() < machine.index()
                 && service.votes().isConfirmedThrough(chunk.through());

@@ -130,7 +130,7 @@ final class Departures {
     /** The group can't order a checkpoint. The host logs the exception. */
     private void giveUp() {
         List<String> unsaved = machine.services().stream()
-                .filter(Departures::hasUnsavedResults)
+                .filter(ReplicatedService::hasUnsavedResults)
                 .map(ReplicatedService::name)
                 .limit(NAMED_SERVICES)
                 .toList();
@@ -140,11 +140,6 @@ final class Departures {
             mayLeave.completeExceptionally(new IllegalStateException(
                     "the group is blocked, so the last calls of the services " + unsaved + " are not in a checkpoint"));
         }
-    }
-
-    private static boolean hasUnsavedResults(ReplicatedService service) {
-        return service.descriptor().replaysCalls()
-                && service.state().hasCallsBefore(service.votes().confirmedIndex() + 1);
     }
 
     private boolean isAwaited(ReplicatedService service) {

@@ -38,6 +38,12 @@ final class EntryCodec {
     /** See {@link GrowthMeter}. */
     static final int SIZE = 14;
 
+    /** See {@link Releases#standBy}. */
+    static final int STAND_BY = 15;
+
+    /** See {@link Releases#accept}. */
+    static final int ACCEPT_RELEASE = 16;
+
     /** Enough for the small fields of most entries. */
     private static final int HEADER_BYTES = 128;
 
@@ -91,6 +97,14 @@ final class EntryCodec {
         ByteWriter out = entry(RETIRE, 0).putText(service);
         why.writeTo(out);
         return out.buffer();
+    }
+
+    static ByteBuffer standBy(String service) {
+        return entry(STAND_BY, 0).putText(service).buffer();
+    }
+
+    static ByteBuffer acceptRelease(String service) {
+        return entry(ACCEPT_RELEASE, 0).putText(service).buffer();
     }
 
     static ByteBuffer remove(String service, long token) {

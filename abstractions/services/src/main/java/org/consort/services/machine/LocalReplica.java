@@ -45,6 +45,10 @@ final class LocalReplica {
     /** Whether that start has failed because its replay differed. Another replay from there would differ too. */
     private boolean hasReplayDiffered;
 
+    /** Present while the object stands by. */
+    private Optional<StandbyStatus> standby = Optional.empty();
+
+    private int standbyTicks;
     private boolean isReplaying;
     private boolean acceptsReplay;
     private boolean isSubmitting;
@@ -88,6 +92,7 @@ final class LocalReplica {
     /** Called every half second, as long as this replica asks for it. */
     void tick() {
         retryTicks = Math.max(0, retryTicks - 1);
+        standbyTicks++;
         writer.ifPresent(CheckpointWriter::tick);
         attached.filter(current -> isServing)
                 .ifPresent(current -> current.growth().tick());
@@ -123,11 +128,61 @@ final class LocalReplica {
                 .anyMatch(member -> !member.equals(machine.self()))) {
             registered.ifPresent(RegisteredObject::servedElsewhere);
         }
-        conditions.showReplica(registered, isServing);
+        updateStandby();
+        conditions.showReplica(
+                registered, isServing || standby.filter(StandbyStatus::isReady).isPresent());
         conditions.showSaving(writer.map(CheckpointWriter::savingSeconds).orElse(0));
         if (service().filter(conditions::showState).isPresent()) {
             machine.tickLater(this);
         }
+    }
+
+    /** Tells the user and the operator when the object begins or ends to stand by, or does so for another reason. */
+    private void updateStandby() {
+        Optional<StandbyStatus> before = standby;
+        standbyTicks = before.isEmpty() ? 0 : standbyTicks;
+        standby = role().filter(role -> role.is(Role.STANDBY) && object.isPresent() && !isSubmitting)
+                .map(role -> StandbyStatus.of(service().orElseThrow(), role, standbyTicks));
+        if (!standby.equals(before)) {
+            conditions.showStandby(standby);
+            machine.registered(name)
+                    .ifPresent(registered -> registered.setStandbyReason(
+                            standby.map(StandbyStatus::message).orElse("")));
+            object.ifPresent(this::reportStandby);
+        }
+        if (standby.filter(status -> status.state() == StandbyStatus.State.WAITING)
+                .isPresent()) {
+            machine.tickLater(this);
+        }
+    }
+
+    private void reportStandby(RegisteredObject registered) {
+        if (standby.isPresent() && standby.get().state() == StandbyStatus.State.BLOCKED) {
+            reportFailure(
+                    registered,
+                    standby.get().message(),
+                    new IllegalStateException(standby.get().message()));
+            return;
+        }
+        registered.clearFailure();
+        registered.expectLive();
+        if (standby.filter(StandbyStatus::isReady).isPresent()) {
+            reportReady(registered);
+        }
+    }
+
+    /** The node has to be ready by the time that the user learns of it. */
+    private void reportReady(RegisteredObject registered) {
+        registered.clearFailure();
+        conditions.showReplica(Optional.of(registered), true);
+        registered.serve(service().orElseThrow().info());
+    }
+
+    /** The node has to be unready by the time that the user learns of it. */
+    private void reportFailure(RegisteredObject registered, String reason, Throwable cause) {
+        RegisteredObject.Failure failure = new RegisteredObject.Failure(Limits.shorten(reason), cause);
+        conditions.showFailure(failure);
+        registered.fail(failure);
     }
 
     private void register(Optional<RegisteredObject> registered) {
@@ -179,7 +234,12 @@ final class LocalReplica {
     private ReplicaRequest request(RegisteredObject registered) {
         boolean continues = role().isPresent()
                 || service().filter(service -> registered.isAt(service.state())).isPresent();
-        return new ReplicaRequest(registered.descriptor(), !continues, registered.properties(), registered.methods());
+        return new ReplicaRequest(
+                registered.descriptor(),
+                !continues,
+                registered.release(),
+                registered.properties(),
+                registered.methods());
     }
 
     /** Takes the next step for a member that has a role. */
@@ -193,6 +253,9 @@ final class LocalReplica {
         }
         if (retirement.isPresent()) {
             retire(role, retirement.get());
+            return;
+        } else if (role.is(Role.STANDBY)) {
+            detach();
             return;
         }
         RegisteredObject registered = object.orElseThrow();
@@ -217,9 +280,20 @@ final class LocalReplica {
             } else if (!Arrays.equals(
                     role.properties().bytes(), registered.properties().bytes())) {
                 submit(EntryCodec.replicate(request(registered)));
+            } else if (isServing && service.releases().awaitsStandby()) {
+                standByWhenIdle(current);
             }
         }
         advanceCheckpoint();
+    }
+
+    /** Only a serving replica can answer callers, so the object has to finish its calls first. */
+    private void standByWhenIdle(AttachedObject current) {
+        if (current.isIdle()) {
+            submit(EntryCodec.standBy(name));
+        } else {
+            machine.tickLater(this);
+        }
     }
 
     /** After an update of the model's bundle, the log still has the role that the previous version asked for. */
@@ -227,6 +301,7 @@ final class LocalReplica {
         object = machine.registered(name)
                 .filter(registered -> role.is(Role.READY)
                         && registered.failure().isEmpty()
+                        && registered.release().equals(role.release())
                         && registered.methods().equals(role.methods())
                         && service.descriptor()
                                 .incompatibility(registered.descriptor())
@@ -236,6 +311,12 @@ final class LocalReplica {
     }
 
     private void begin(ReplicatedService service, RegisteredObject registered, AttachedObject current) {
+        registered.markLoaded();
+        if (!service.releases().isCurrent(role().orElseThrow())) {
+            acceptsReplay = false;
+            current.beginTrial();
+            return;
+        }
         boolean isAlone = !service.replicas().has(Role.READY);
         acceptsReplay &= isAlone;
         isReplaying = service.descriptor().stateful()
@@ -249,7 +330,6 @@ final class LocalReplica {
         if (registered.executed().index() < service.state().forkIndex()) {
             registered.diverged().set(true);
         }
-        registered.markLoaded();
         current.begin(acceptsReplay);
     }
 
@@ -265,10 +345,8 @@ final class LocalReplica {
         if (registered.methods().hasReadOnly()) {
             machine.router().reads().listen();
         }
-        // The node has to be ready by the time that the user learns of it.
-        registered.clearFailure();
-        conditions.showReplica(Optional.of(registered), true);
-        registered.serve(service.info());
+        registered.setStandbyReason("");
+        reportReady(registered);
     }
 
     /** Has the object save its state, or writes the next chunks, if that is due. */
@@ -324,18 +402,14 @@ final class LocalReplica {
         }
     }
 
-    private void detach() {
+    /** Stops the object. It loads the state again if this member still has a role that needs the state. */
+    void detach() {
         Optional<AttachedObject> last = attached;
         attached = Optional.empty();
         isServing = false;
         writer.ifPresent(CheckpointWriter::reset);
         last.ifPresent(AttachedObject::end);
         conditions.clearReplay();
-    }
-
-    /** The state machine stops. */
-    void stop() {
-        detach();
     }
 
     /**
@@ -382,12 +456,7 @@ final class LocalReplica {
         machine.counters().failures.increment();
         detach();
         conditions.clearObject();
-        object.ifPresent(failed -> {
-            RegisteredObject.Failure failure = new RegisteredObject.Failure(Limits.shorten(reason), cause);
-            // The node has to be unready by the time that the user learns of it.
-            conditions.showFailure(failure);
-            failed.fail(failure);
-        });
+        object.ifPresent(failed -> reportFailure(failed, reason, cause));
         object = Optional.empty();
     }
 
@@ -395,15 +464,18 @@ final class LocalReplica {
         return isReplay
                 ? "the replay of the calls since the last checkpoint differs: " + mismatch.getMessage()
                         + ". Start the release that executed these calls, and then update it. To give up their results"
-                        + " instead, call Services.acceptReplay or run 'consort:service accept " + name
-                        + " --force' on this node"
+                        + " instead, " + ServiceConditions.howToAccept(name)
                 : "the replica was ejected, because " + mismatch.getMessage()
                         + ". Check that the object is deterministic, and that all replicas apply the same rules";
     }
 
-    /** See {@link org.consort.service.Services#acceptReplay}. Returns false if no replay differs. */
+    /** See {@link org.consort.service.Services#acceptReplay}. Returns false if there is nothing to accept. */
     boolean acceptReplay() {
-        if (object.isPresent() || !wouldDifferAgain()) {
+        if (standby.isPresent() && service().orElseThrow().releases().isBlocked()) {
+            submit(EntryCodec.acceptRelease(name));
+            reconcile();
+            return true;
+        } else if (object.isPresent() || !wouldDifferAgain()) {
             return false;
         }
         hasReplayDiffered = false;

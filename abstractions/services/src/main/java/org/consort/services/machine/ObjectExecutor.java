@@ -112,6 +112,15 @@ final class ObjectExecutor {
         });
     }
 
+    /** Checks that the object can load a checkpoint, and can save the state for a rollback. */
+    void beginTrial(Checkpoint checkpoint) {
+        post("load the state", () -> load(checkpoint));
+        post("save the state", () -> {
+            saveTo(new CheckpointOutput(Long.MAX_VALUE, false));
+            report(listener::caughtUp);
+        });
+    }
+
     private void load(Checkpoint checkpoint) throws IOException {
         executed.clear();
         if (registered.isStateful()) {

@@ -27,6 +27,7 @@ final class RegisteredObject {
 
     private final ServiceSpec<?> spec;
     private final ServiceDescriptor descriptor;
+    private final String release;
     private final Invoker invoker;
     private final SequentialExecutor executor;
     private final SequentialExecutor calls = new SequentialExecutor();
@@ -38,6 +39,7 @@ final class RegisteredObject {
     private final OfferedMethods methods;
     private volatile Optional<RegisteredObject> replacement = Optional.empty();
     private volatile Optional<Failure> failure = Optional.empty();
+    private volatile String standbyReason = "";
     private volatile boolean hasLoaded;
     private final CompletableFuture<Boolean> servedElsewhere = new CompletableFuture<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -57,6 +59,9 @@ final class RegisteredObject {
                 encoding.name(),
                 !spec.stateless(),
                 List.of(spec.type().getName()));
+        this.release = descriptor.replaysCalls()
+                ? spec.release().orElseGet(() -> ReleaseFingerprint.of(spec.name(), spec.object()))
+                : Releases.NONE;
         this.properties = ServiceProperties.of(spec.properties());
         this.methods = OfferedMethods.of(spec, encoding);
         this.invoker = new Invoker(spec, encoding, methods.components(), running, active);
@@ -106,6 +111,10 @@ final class RegisteredObject {
         return spec.name();
     }
 
+    String release() {
+        return release;
+    }
+
     Object object() {
         return spec.object();
     }
@@ -121,8 +130,10 @@ final class RegisteredObject {
 
     /** Takes over the properties of another registration. Returns false if that differs in anything else. */
     boolean replace(RegisteredObject next) {
-        boolean same =
-                !isClosed() && next.object() == object() && next.descriptor().equals(descriptor());
+        boolean same = !isClosed()
+                && next.object() == object()
+                && next.descriptor().equals(descriptor())
+                && next.release.equals(release);
         replacement = same ? Optional.of(next) : replacement;
         return same;
     }
@@ -177,7 +188,7 @@ final class RegisteredObject {
         }
     }
 
-    /** The object serves. Group's thread. */
+    /** The object serves, or stands by. Group's thread. */
     void serve(ServiceInfo info) {
         live.complete(info);
     }
@@ -228,7 +239,12 @@ final class RegisteredObject {
     String status() {
         return failure.map(Failure::reason)
                 .or(() -> invoker.running().map(RunningCall::why))
-                .orElse("");
+                .orElse(standbyReason);
+    }
+
+    /** @param why empty if the object does not stand by */
+    void setStandbyReason(String why) {
+        standbyReason = why;
     }
 
     /** The object has failed, or the group has refused it. Group's thread. */

@@ -10,6 +10,7 @@ import org.consort.spi.ByteWriter;
  *
  * @param since index of the entry that gave it this role
  * @param awaitsCheckpoint whether its object must not load the state before there is a newer checkpoint than the role
+ * @param release the release of its object; see {@link Releases}
  * @param properties the properties of its object
  * @param methods the interface of its object
  */
@@ -18,15 +19,21 @@ record Replica(
         Role role,
         long since,
         boolean awaitsCheckpoint,
+        String release,
         ServiceProperties properties,
         OfferedMethods methods) {
 
     Replica withRole(Role next, long index) {
-        return new Replica(member, next, index, false, properties, methods);
+        return new Replica(member, next, index, false, release, properties, methods);
+    }
+
+    /** Returns this replica as it starts again from a fresh checkpoint. */
+    Replica reloading(long index) {
+        return new Replica(member, Role.LOADING, index, true, release, properties, methods);
     }
 
     Replica withProperties(ServiceProperties next) {
-        return new Replica(member, role, since, awaitsCheckpoint, next, methods);
+        return new Replica(member, role, since, awaitsCheckpoint, release, next, methods);
     }
 
     boolean is(Role wanted) {
@@ -34,7 +41,11 @@ record Replica(
     }
 
     void writeTo(ByteWriter out) {
-        out.putId(member).putByte(role.ordinal()).putLong(since).putFlag(awaitsCheckpoint);
+        out.putId(member)
+                .putByte(role.ordinal())
+                .putLong(since)
+                .putFlag(awaitsCheckpoint)
+                .putText(release);
         methods.writeTo(out.putBytes(properties.bytes()));
     }
 
@@ -44,6 +55,7 @@ record Replica(
                 in.getEnum(Role.values()),
                 in.getLong(),
                 in.getFlag(),
+                in.getText(Limits.NAME_BYTES),
                 ServiceProperties.read(in.getBytes(ServiceProperties.MAX_BYTES)),
                 OfferedMethods.read(in));
     }

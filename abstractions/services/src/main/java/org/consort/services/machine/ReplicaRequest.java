@@ -8,21 +8,27 @@ import org.consort.spi.ByteWriter;
  *
  * @param descriptor the service as the member knows it
  * @param needsCheckpoint false if its object has followed the service before, and continues where it stopped
+ * @param release the release of its object
  * @param properties the properties of its object
  * @param methods the interface of its object
  */
 record ReplicaRequest(
-        ServiceDescriptor descriptor, boolean needsCheckpoint, ServiceProperties properties, OfferedMethods methods) {
+        ServiceDescriptor descriptor,
+        boolean needsCheckpoint,
+        String release,
+        ServiceProperties properties,
+        OfferedMethods methods) {
 
     void writeTo(ByteWriter out) {
         descriptor.writeTo(out);
-        methods.writeTo(out.putFlag(needsCheckpoint).putBytes(properties.bytes()));
+        methods.writeTo(out.putFlag(needsCheckpoint).putText(release).putBytes(properties.bytes()));
     }
 
     static ReplicaRequest read(ByteReader in) {
         return new ReplicaRequest(
                 ServiceDescriptor.read(in),
                 in.getFlag(),
+                in.getText(Limits.NAME_BYTES),
                 ServiceProperties.read(in.getBytes(ServiceProperties.MAX_BYTES)),
                 OfferedMethods.read(in));
     }

@@ -48,10 +48,10 @@ final class Replicas {
                 .toList();
     }
 
-    /** The interfaces of the objects that will execute the next call. */
-    List<OfferedMethods> methods() {
+    /** The interfaces of the objects of this release that will execute the next call. */
+    List<OfferedMethods> methods(String release) {
         return all.values().stream()
-                .filter(replica -> !replica.is(Role.SAVING))
+                .filter(replica -> replica.release().equals(release) && !replica.is(Role.SAVING))
                 .map(Replica::methods)
                 .toList();
     }
@@ -61,7 +61,10 @@ final class Replicas {
         return all.values().stream()
                 .sorted(Comparator.comparing(Replica::role).thenComparing(Replica::since))
                 .map(replica -> new ServiceInfo.Replica(
-                        replica.member(), replica.role(), replica.properties().values()))
+                        replica.member(),
+                        replica.role(),
+                        replica.release(),
+                        replica.properties().values()))
                 .toList();
     }
 }

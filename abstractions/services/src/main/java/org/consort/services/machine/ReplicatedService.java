@@ -29,7 +29,8 @@ import org.consort.spi.replication.StateChange;
  *
  * <p>A new replica is {@link Role#LOADING}. It waits for a fresh checkpoint if any other replica can write one, so that
  * its object executes no earlier call. It is {@link Role#READY} once its object has caught up. A withdrawn replica is
- * {@link Role#SAVING} while it writes its last checkpoint.
+ * {@link Role#SAVING} while it writes its last checkpoint. {@link Releases} decides which replicas are
+ * {@link Role#STANDBY}.
  */
 final class ReplicatedService implements ReplicationContext {
 
@@ -40,6 +41,7 @@ final class ReplicatedService implements ReplicationContext {
     private final ServiceState state;
     private final ResultVotes votes = new ResultVotes();
     private final Checkpoints checkpoints;
+    private final Releases releases;
     private final Replication replication;
     private CallIds ids;
     private final AtomicLong calls = new AtomicLong();
@@ -68,6 +70,7 @@ final class ReplicatedService implements ReplicationContext {
         this.state = state;
         this.callers = new WaitingCallers(machine.router());
         this.checkpoints = new Checkpoints(this);
+        this.releases = new Releases(this);
         this.ids = new CallIds(machine.router()::resultUnknown);
         this.replication = machine.algorithm(descriptor.algorithm()).create(this);
         this.publishedInfo = descriptor.info(generation, List.of());
@@ -111,6 +114,15 @@ final class ReplicatedService implements ReplicationContext {
         return checkpoints;
     }
 
+    Releases releases() {
+        return releases;
+    }
+
+    /** Whether a new object would have to replay calls whose results a caller may have seen. */
+    boolean hasUnsavedResults() {
+        return descriptor.replaysCalls() && state.hasCallsBefore(votes.confirmedIndex() + 1);
+    }
+
     Replication replication() {
         return replication;
     }
@@ -139,6 +151,7 @@ final class ReplicatedService implements ReplicationContext {
         out.putList(replicas.all(), (to, replica) -> replica.writeTo(to));
         votes.save(out);
         checkpoints.save(out);
+        releases.save(out);
         ids.write(out);
         replication.save(out);
     }
@@ -149,6 +162,7 @@ final class ReplicatedService implements ReplicationContext {
         in.getList(Limits.REPLICAS, Replica::read).forEach(replicas::put);
         votes.restore(in, state.operations());
         checkpoints.restore(in);
+        releases.restore(in);
         ids.read(in);
         replication.restore(in);
     }
@@ -177,12 +191,20 @@ final class ReplicatedService implements ReplicationContext {
             return Optional.of(whyNotServing());
         } else if (descriptor.replaysCalls() && machine.departures().pause(serving)) {
             return busy("it is writing its last checkpoint before a node stops");
+        } else if (releases.isHandingOver()) {
+            return busy("it is handing its state over to another release");
         }
         return Optional.empty();
     }
 
     Refusal whyNotServing() {
-        return replicas.has(Role.LOADING)
+        if (!replicas.isEmpty() && releases.isBlocked()) {
+            return new Refusal(
+                    Outcome.Reason.NO_SUCH_TARGET,
+                    "service '" + name() + "' waits for release '" + releases.original()
+                            + "', which has stopped without a checkpoint; the status of its nodes says what to do");
+        }
+        return replicas.has(Role.LOADING) || replicas.has(Role.STANDBY)
                 ? busy("its object is loading the state").orElseThrow()
                 : new Refusal(
                         Outcome.Reason.NO_SUCH_TARGET,
@@ -281,7 +303,7 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     void voted(MemberId voter, List<Vote> given) {
-        if (replicas.of(voter).isPresent()) {
+        if (replicas.of(voter).filter(releases::isCurrent).isPresent()) {
             given.forEach(vote -> votes.add(voter, vote));
             countVotes(serving);
         }
@@ -353,6 +375,7 @@ final class ReplicatedService implements ReplicationContext {
                             hasState ? Role.LOADING : Role.READY,
                             index,
                             hasState && (request.needsCheckpoint() || !state.hasCheckpoint()),
+                            descriptor.replaysCalls() ? request.release() : Releases.NONE,
                             request.properties(),
                             request.methods())));
         }
@@ -364,6 +387,9 @@ final class ReplicatedService implements ReplicationContext {
         Optional<Replica> loaded =
                 replicas.of(member).filter(replica -> replica.is(Role.LOADING) && replica.since() == since);
         if (loaded.isEmpty()) {
+            return;
+        } else if (!releases.isCurrent(loaded.get())) {
+            releases.loaded(loaded.get(), index);
             return;
         } else if (acceptsReplay) {
             // This object has another state than the log defines. No other object may serve until that state is saved.
@@ -392,7 +418,8 @@ final class ReplicatedService implements ReplicationContext {
             // In an update, the next object answers these callers.
             machine.limitWait(this::failCallersIfAbandoned);
         }
-        switch (why.cause()) {
+        // An object of another release has executed no calls, so it has nothing to save, and no call has failed it.
+        switch (releases.isCurrent(retired.get()) ? why.cause() : Retirement.Cause.WITHDRAWN) {
             case WITHDRAWN -> {}
             case SAVING -> replicas.put(retired.get().withRole(Role.SAVING, index));
             case DIFFERS -> {
@@ -424,7 +451,7 @@ final class ReplicatedService implements ReplicationContext {
         }
         if (!discarded.isEmpty()) {
             // The objects that are loading or saving may have executed these calls.
-            replicas.removeIf(replica -> true);
+            replicas.removeIf(releases::isCurrent);
         }
     }
 
@@ -435,8 +462,8 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     private void failCallersIfAbandoned() {
-        if (replicas.isEmpty()) {
-            lostAll("all members that had an object of service '" + name() + "' are gone");
+        if (releases.isBlocked()) {
+            lostAll("all members that had a serving object of service '" + name() + "' are gone");
         }
     }
 
@@ -445,10 +472,11 @@ final class ReplicatedService implements ReplicationContext {
         List<Replica> ready = replicas.with(Role.READY);
         List<MemberId> before = serving;
         serving = ready.stream().map(Replica::member).toList();
-        methods = replicas.methods();
+        countVotes(serving);
+        releases.settle(machine.index());
+        methods = replicas.methods(releases.current());
         Set<Integer> common = OfferedMethods.commonComponents(methods);
         components = common.equals(components) ? components : common;
-        countVotes(serving);
         checkpoints.settle();
         publish(ready);
         local().reconcile();

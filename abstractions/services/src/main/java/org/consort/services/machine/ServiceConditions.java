@@ -19,6 +19,7 @@ final class ServiceConditions {
     /** What a condition is about. A service has at most one condition of each topic. */
     private enum Topic {
         REPLICA,
+        STANDBY,
         REPLAY,
         STALL,
         SAVE,
@@ -38,13 +39,19 @@ final class ServiceConditions {
         this.name = name;
     }
 
-    /** Makes the node unready while it has an object that does not serve. */
-    void showReplica(Optional<RegisteredObject> registered, boolean isServing) {
+    /** Makes the node unready while it has an object that neither serves nor stands by. */
+    void showReplica(Optional<RegisteredObject> registered, boolean isReady) {
         Optional<RegisteredObject.Failure> failure = registered.flatMap(RegisteredObject::failure);
         if (failure.isPresent()) {
             showFailure(failure.get());
-        } else if (!isServing && registered.filter(RegisteredObject::isStateful).isPresent()) {
-            raise(Topic.REPLICA, Kind.MODEL_STARTING, "this node's replica is loading the state", Optional.empty());
+        } else if (!isReady && registered.filter(RegisteredObject::isStateful).isPresent()) {
+            String release = registered.orElseThrow().release();
+            raise(
+                    Topic.REPLICA,
+                    Kind.MODEL_STARTING,
+                    "this node's replica is loading the state"
+                            + (release.equals(Releases.NONE) ? "" : " with release '" + release + "'"),
+                    Optional.empty());
         } else {
             clear(Topic.REPLICA);
         }
@@ -56,6 +63,17 @@ final class ServiceConditions {
                 Kind.MODEL_FAILED,
                 "this node's replica does not serve: " + failure.reason(),
                 Optional.of(failure.cause()));
+    }
+
+    void showStandby(Optional<StandbyStatus> status) {
+        status.filter(each -> each.state() == StandbyStatus.State.UNEXPECTED)
+                .ifPresentOrElse(
+                        each -> raise(Topic.STANDBY, Kind.MODEL_DEGRADED, each.message(), Optional.empty()),
+                        () -> clear(Topic.STANDBY));
+    }
+
+    static String howToAccept(String service) {
+        return "call Services.acceptReplay or run 'consort:service accept " + service + " --force' on this node";
     }
 
     void showReplay(int calls) {

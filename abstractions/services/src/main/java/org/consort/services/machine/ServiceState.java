@@ -47,7 +47,10 @@ final class ServiceState {
     /** The same, but lower if there were only a few operations. Calls are refused only on this evidence. */
     private long typicalGrowthBytes;
 
-    /** The last index at which an operator has accepted a replay. Objects from before that have another state. */
+    /**
+     * The last index at which the release has changed, or an operator has accepted a replay. An object that stopped
+     * before this index may have another state.
+     */
     private long forkIndex;
 
     /** Creates the state of a service that has no checkpoint yet. */

@@ -152,7 +152,8 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                 service(in.getText(Limits.NAME_BYTES))
                         .ifPresent(service -> service.published(in.getLong(), in.getRest(Limits.RESULT_BYTES)));
             case EntryCodec.REPLICATE -> replicate(entry.sender(), ReplicaRequest.read(in));
-            case EntryCodec.SERVE, EntryCodec.RETIRE -> changeRole(entry.sender(), kind, in);
+            case EntryCodec.SERVE, EntryCodec.RETIRE, EntryCodec.STAND_BY, EntryCodec.ACCEPT_RELEASE ->
+                changeRole(entry.sender(), kind, in);
             case EntryCodec.REMOVE -> remove(entry, in.getText(Limits.NAME_BYTES), in.getLong());
             case EntryCodec.CHECKPOINT -> checkpoint(entry, in.getText(Limits.NAME_BYTES), in.getLong());
             case EntryCodec.LEAVE -> {
@@ -200,11 +201,14 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     private void changeRole(MemberId sender, int kind, ByteReader in) {
         String name = in.getText(Limits.NAME_BYTES);
         Optional<ReplicatedService> service = service(name);
-        if (kind == EntryCodec.SERVE) {
-            service.ifPresent(found -> found.serve(sender, in.getLong(), in.getFlag(), index));
-        } else {
-            service.ifPresent(found -> found.retire(sender, Retirement.read(in), index));
-        }
+        service.ifPresent(found -> {
+            switch (kind) {
+                case EntryCodec.SERVE -> found.serve(sender, in.getLong(), in.getFlag(), index);
+                case EntryCodec.RETIRE -> found.retire(sender, Retirement.read(in), index);
+                case EntryCodec.STAND_BY -> found.releases().standBy(sender, index);
+                default -> found.releases().accept(sender);
+            }
+        });
         if (sender.equals(self())) {
             localReplica(name).ordered();
         }
@@ -514,7 +518,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     private void release() {
         services.values()
                 .forEach(service -> service.end("this member stopped before the result of the call was known"));
-        localReplicas.values().forEach(LocalReplica::stop);
+        localReplicas.values().forEach(LocalReplica::detach);
     }
 
     @Override

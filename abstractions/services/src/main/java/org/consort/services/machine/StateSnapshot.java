@@ -21,7 +21,7 @@ import org.consort.spi.model.Snapshot;
  */
 record StateSnapshot(long index, List<Part> parts, Map<MemberId, Boolean> leaving) implements Snapshot {
 
-    static final SnapshotFormat FORMAT = new SnapshotFormat(ServicesFactory.NAME, 0x43535634);
+    static final SnapshotFormat FORMAT = new SnapshotFormat(ServicesFactory.NAME, 0x43535635);
 
     /** One service. */
     record Part(ServiceState state, long confirmedIndex, byte[] rest, Map<Long, byte[]> results) {}

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -24,7 +25,14 @@ import org.osgi.framework.ServiceReference;
  * @param type its interface
  * @param object the service object
  */
-record ExportedService(Class<?> type, Object object, String group, String name, String algorithm, boolean stateless) {
+record ExportedService(
+        Class<?> type,
+        Object object,
+        String group,
+        String name,
+        String algorithm,
+        boolean stateless,
+        Optional<String> release) {
 
     private static final String EXPORTED = "service.exported.";
     static final String INTERFACES = EXPORTED + "interfaces";
@@ -35,6 +43,7 @@ record ExportedService(Class<?> type, Object object, String group, String name, 
     static final String GROUP = "consort.group";
     static final String NAME = "consort.service";
     static final String STATELESS = "consort.service.stateless";
+    static final String RELEASE = "consort.service.release";
 
     /** The properties that the framework sets for each service. */
     private static final Set<String> OF_FRAMEWORK =
@@ -77,7 +86,8 @@ record ExportedService(Class<?> type, Object object, String group, String name, 
                 group.toString(),
                 name == null ? defaultName(object, type) : name.toString(),
                 algorithm,
-                "true".equals(String.valueOf(properties.apply(STATELESS))));
+                "true".equals(String.valueOf(properties.apply(STATELESS))),
+                Optional.ofNullable(properties.apply(RELEASE)).map(Object::toString));
     }
 
     /**
@@ -95,7 +105,8 @@ record ExportedService(Class<?> type, Object object, String group, String name, 
         for (Class<?> type : exported(object, properties)) {
             String name = ServiceSpec.ENDPOINT_PREFIX + id + "."
                     + Integer.toHexString(type.getName().hashCode());
-            endpoints.add(new ExportedService(type, object, group, name, ServiceSpec.HOT_STANDBY, true));
+            endpoints.add(
+                    new ExportedService(type, object, group, name, ServiceSpec.HOT_STANDBY, true, Optional.empty()));
         }
         if (endpoints.isEmpty()) {
             throw notExported(object, INTERFACES + " names none of the interfaces with which it is registered");
@@ -136,6 +147,7 @@ record ExportedService(Class<?> type, Object object, String group, String name, 
         if (stateless) {
             builder = builder.stateless();
         }
+        release.ifPresent(builder::release);
         return builder.using(algorithm);
     }
 

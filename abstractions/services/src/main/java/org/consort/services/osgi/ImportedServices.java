@@ -50,11 +50,20 @@ final class ImportedServices {
     private void changed(Map<String, ServiceInfo> list) {
         offered.forEach((name, proxies) -> {
             ServiceInfo info = list.get(name);
-            if (info == null || served(info).isEmpty() || !info.interfaces().equals(proxies.interfaces())) {
+            if (info == null || !keepsProxy(info) || !info.interfaces().equals(proxies.interfaces())) {
                 withdraw(name);
             }
         });
         list.values().forEach(info -> served(info).ifPresent(replica -> offer(info, replica.properties())));
+    }
+
+    /** The proxy stays while another release takes over, so that its consumers are not deactivated. */
+    private static boolean keepsProxy(ServiceInfo info) {
+        List<ServiceInfo.Role> roles =
+                info.replicas().stream().map(ServiceInfo.Replica::role).toList();
+        return roles.contains(ServiceInfo.Role.READY)
+                || roles.contains(ServiceInfo.Role.LOADING)
+                || roles.containsAll(List.of(ServiceInfo.Role.SAVING, ServiceInfo.Role.STANDBY));
     }
 
     /** The longest-serving object; empty if none serves. */

@@ -86,8 +86,10 @@ class InterfaceEvolutionTest {
     private final Registration first = start(0, OldShop.class, new FirstRelease());
 
     private <T> Registration start(int at, Class<T> type, T object) {
-        Registration registration =
-                cluster.at(at).replicate(type, "shop", object).active();
+        Registration registration = cluster.at(at)
+                .replicate(type, "shop", object)
+                .release("same rules")
+                .active();
         cluster.settle();
         return registration;
     }

@@ -14,6 +14,11 @@ interface Inventory {
     /** Reserves pieces, unless the order is too large for this release. */
     CompletableFuture<Boolean> reserve(int quantity);
 
+    /** Like {@link #reserve}, but the result does not show whether the order was accepted. */
+    default CompletableFuture<Void> reserveSilently(int quantity) {
+        return reserve(quantity).thenAccept(isAccepted -> {});
+    }
+
     CompletableFuture<Integer> reserved();
 
     CompletableFuture<Void> cancelAll();

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import org.consort.Group.Condition.Kind;
 import org.consort.Registration;
+import org.consort.service.ServiceBuilder;
 import org.consort.service.ServiceSpec;
 import org.consort.services.machine.Inventory.Warehouse;
 
@@ -17,9 +19,13 @@ abstract class InventoryFixture {
     final Cluster cluster = new Cluster(3);
     String algorithm = ServiceSpec.ACTIVE;
 
+    /** If present, all objects claim to be this release, whatever their rules are. */
+    Optional<String> release = Optional.empty();
+
     Registration start(int at, Warehouse object) {
-        Registration registration =
-                cluster.at(at).replicate(Inventory.class, NAME, object).using(algorithm);
+        ServiceBuilder<Inventory> builder = cluster.at(at).replicate(Inventory.class, NAME, object);
+        release.ifPresent(builder::release);
+        Registration registration = builder.using(algorithm);
         cluster.settle();
         return registration;
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group.Condition.Kind;
 import org.consort.NotExecutedException;
@@ -157,6 +158,7 @@ class ReleasesTest extends InventoryFixture {
 
     @Test
     void a_replay_with_other_results_is_a_condition_until_the_old_release_has_run() {
+        release = Optional.of("unchanged");
         crashAfterOneOrder();
 
         start(0, stricter);
@@ -176,6 +178,7 @@ class ReleasesTest extends InventoryFixture {
 
     @Test
     void an_operator_can_accept_a_replay_with_other_results() {
+        release = Optional.of("unchanged");
         crashAfterOneOrder();
         start(0, stricter);
         start(1, new Warehouse(5));
@@ -246,6 +249,7 @@ class ReleasesTest extends InventoryFixture {
 
     @Test
     void a_rollback_gets_the_format_of_a_serving_replica() {
+        release = Optional.of("unchanged");
         start(0, new Warehouse(100));
         Registration newFormat = start(1, new Warehouse(100) {
             @Override

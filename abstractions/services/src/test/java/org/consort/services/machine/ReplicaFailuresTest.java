@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group.Condition.Kind;
 import org.consort.NotExecutedException;
@@ -68,6 +69,7 @@ class ReplicaFailuresTest extends InventoryFixture {
 
     @Test
     void the_longest_serving_of_two_replicas_decides() {
+        release = Optional.of("unchanged");
         start(0, new Warehouse(100));
         start(1, new Warehouse(5));
 
@@ -149,6 +151,7 @@ class ReplicaFailuresTest extends InventoryFixture {
 
     @Test
     void a_replica_whose_call_hangs_is_ejected_when_the_others_have_finished_the_call() {
+        release = Optional.of("unchanged");
         Cluster.Node node = cluster.nodes.get(0);
         List<List<Kind>> seen = new ArrayList<>();
         start(0, new Warehouse(100) {

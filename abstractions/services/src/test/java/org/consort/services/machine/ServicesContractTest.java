@@ -44,11 +44,12 @@ class ServicesContractTest extends AbstractionContract {
                 new ServiceDescriptor(name, algorithm, "plain", random.chance(0.7), List.of("java.lang.Runnable"));
         long generation = random.between(2, 12);
         long index = random.between(2, 60);
-        return switch (random.below(16)) {
+        return switch (random.below(19)) {
             case 0, 1, 2 ->
                 EntryCodec.replicate(new ReplicaRequest(
                         descriptor,
                         random.chance(0.5),
+                        "release " + random.below(2),
                         ServiceProperties.of(Map.of("number", random.below(3))),
                         new OfferedMethods(
                                 Map.of("run()", new OfferedMethods.Method(random.below(8) / 7, false)),
@@ -67,6 +68,9 @@ class ServicesContractTest extends AbstractionContract {
             case 11 -> EntryCodec.checkpointFailed(name, generation, random.chance(0.5) ? "why" : "", index);
             case 12 -> EntryCodec.leave(random.chance(0.2));
             case 13 -> EntryCodec.size(name, generation, random.below(2) * index, random.below(1 << 24));
+            case 14 -> EntryCodec.standBy(name);
+            case 15 -> EntryCodec.acceptRelease(name);
+            case 16 -> EntryCodec.remove(name, random.any());
             default ->
                 EntryCodec.call(
                         random.any(),

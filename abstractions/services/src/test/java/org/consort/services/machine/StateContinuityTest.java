@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consort.Registration;
 import org.consort.service.Replicated;
+import org.consort.service.ServiceBuilder;
 import org.consort.spi.service.JsonCall;
 import org.consort.spi.service.ServiceInvoker;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,8 @@ class StateContinuityTest {
     private final PlainNotesService notes = new PlainNotesService();
 
     private <T> Registration replicate(int at, Class<T> type, T object) {
-        Registration registration = cluster.at(at).replicate(type, "s", object).active();
+        ServiceBuilder<T> builder = cluster.at(at).replicate(type, "s", object);
+        Registration registration = (object instanceof Proxy ? builder.release("same rules") : builder).active();
         cluster.settle();
         return registration;
     }

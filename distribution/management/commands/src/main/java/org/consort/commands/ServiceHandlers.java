@@ -29,7 +29,8 @@ final class ServiceHandlers {
     private ServiceHandlers() {}
 
     static List<Command> commands() {
-        String columns = "services: service=name replication=algorithm replicas inactive calls mismatches detail";
+        String columns =
+                "services: service=name replication=algorithm release replicas inactive calls mismatches detail";
         return List.of(
                 new Command("service list", "List the replicated services", "GET ~/services").prints(columns),
                 new Command(
@@ -39,9 +40,9 @@ final class ServiceHandlers {
                         .prints(columns),
                 new Command(
                                 "service accept NAME [--force]",
-                                "Let this node's replica serve although its replay differs",
+                                "Accept a replay by another release, or with other results",
                                 "POST ~/service-replays/{NAME}")
-                        .destroys("the results that callers of '{NAME}' got since its last checkpoint")
+                        .destroys("effects of the calls to '{NAME}' since its last checkpoint")
                         .prints(columns),
                 new Command("service remove NAME [--force]", "Delete a service's state", "DELETE ~/services/{NAME}")
                         .destroys("the state of '{NAME}'")
@@ -81,6 +82,13 @@ final class ServiceHandlers {
         facts.put("name", info.name());
         facts.put("algorithm", info.algorithm());
         facts.put("interfaces", info.interfaces());
+        facts.put(
+                "release",
+                info.replicas().stream()
+                        .filter(replica -> replica.role() == ServiceInfo.Role.READY)
+                        .map(ServiceInfo.Replica::release)
+                        .findFirst()
+                        .orElse(""));
         facts.put(
                 "replicas",
                 info.replicas().stream()

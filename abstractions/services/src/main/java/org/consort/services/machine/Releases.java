@@ -1,0 +1,180 @@
+package org.consort.services.machine;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.consort.MemberId;
+import org.consort.service.ServiceInfo.Role;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+
+/**
+ * Decides which release of a service executes its calls (ADR 69). Replicated state; group's thread.
+ *
+ * <p>Two releases may give a call different effects and still return the same result. So only the replicas of one
+ * release serve, and the state passes from one release to another only as a checkpoint. A replica of another release
+ * loads a checkpoint, to prove that it can, and is then {@link Role#STANDBY}.
+ *
+ * <p>The release with the most replicas takes over. In this <em>handover</em>, calls pause, a serving replica writes a
+ * checkpoint of all calls, the serving replicas stand by, and the replicas of the next release load the checkpoint.
+ *
+ * <p>A service that never {@linkplain ServiceDescriptor#replaysCalls replays calls} has only the release {@link #NONE}.
+ */
+final class Releases {
+
+    static final String NONE = "";
+
+    private final ReplicatedService service;
+    private final Replicas replicas;
+
+    /** The release whose replicas serve, or are loading the state to serve. */
+    private String current = NONE;
+
+    /** The release that should serve. It differs from {@link #current} while a handover is due. */
+    private String next = NONE;
+
+    /** The release that has executed the calls since the checkpoint. */
+    private String original = NONE;
+
+    /** Another release that an operator has allowed to replay these calls; otherwise the original release. */
+    private String accepted = NONE;
+
+    Releases(ReplicatedService service) {
+        this.service = service;
+        this.replicas = service.replicas();
+    }
+
+    String current() {
+        return current;
+    }
+
+    String original() {
+        return original;
+    }
+
+    boolean isCurrent(Replica replica) {
+        return replica.release().equals(current);
+    }
+
+    boolean isNext(Replica replica) {
+        return replica.release().equals(next);
+    }
+
+    /** Whether calls pause for a handover. A release that can't write a checkpoint keeps serving instead. */
+    boolean isHandingOver() {
+        return !next.equals(current) && (isSaved() || service.checkpoints().isPossible());
+    }
+
+    boolean needsCheckpoint() {
+        return isHandingOver() && !isSaved();
+    }
+
+    /** Whether a handover waits only for the serving replicas to stand by. */
+    boolean awaitsStandby() {
+        return isHandingOver() && isSaved();
+    }
+
+    /** Whether no replica may serve: there is none, or each would have to replay the calls of another release. */
+    boolean isBlocked() {
+        return replicas.all().stream().noneMatch(this::mayServe);
+    }
+
+    private boolean isSaved() {
+        return !service.state().hasCallsBefore(Long.MAX_VALUE);
+    }
+
+    /** Nobody has seen an effect of a call that is not confirmed, so any release may execute such a call. */
+    private boolean mayServe(Replica replica) {
+        return !service.hasUnsavedResults()
+                || replica.release().equals(original)
+                || replica.release().equals(accepted);
+    }
+
+    // ---- log events
+
+    /**
+     * A replica of another release has loaded a checkpoint. Its release wins a tie now. A rollout therefore hands over
+     * when a node starts, and does not depend on how the last old node stops.
+     */
+    void loaded(Replica replica, long index) {
+        replicas.put(replica.withRole(Role.STANDBY, index));
+        next = replica.release();
+    }
+
+    /** A serving replica has answered all its callers during a handover. */
+    void standBy(MemberId member, long index) {
+        replicas.of(member)
+                .filter(replica -> replica.is(Role.READY) && awaitsStandby())
+                .ifPresent(replica -> {
+                    replicas.put(replica.withRole(Role.STANDBY, index));
+                    service.state().abandonIncoming(member::equals);
+                });
+    }
+
+    /** An operator allows the release of this member to replay the calls of the original release. */
+    void accept(MemberId member) {
+        if (isBlocked()) {
+            replicas.of(member).ifPresent(replica -> accepted = replica.release());
+        }
+    }
+
+    /** The replicas or the checkpoint have changed. Never changes a serving replica. */
+    void settle(long index) {
+        if (!replicas.has(Role.READY) && !replicas.has(Role.SAVING)) {
+            switchTo(strongest(this::mayServe), index);
+        }
+        if (replicas.has(Role.READY) || !service.hasUnsavedResults()) {
+            original = current;
+            accepted = current;
+        }
+        next = strongest(replica -> true);
+        if (!isHandingOver()) {
+            replicas.with(Role.STANDBY).stream().filter(this::isCurrent).forEach(replica -> reload(replica, index));
+        }
+    }
+
+    private void switchTo(String release, long index) {
+        if (!release.equals(current)) {
+            current = release;
+            // An object of the previous release may have executed calls that the new release executes differently.
+            service.state().fork(index);
+            replicas.with(Role.LOADING).stream()
+                    .filter(replica -> !replica.awaitsCheckpoint())
+                    .forEach(replica -> reload(replica, index));
+        }
+    }
+
+    private void reload(Replica replica, long index) {
+        replicas.put(replica.reloading(index));
+        if (replica.member().equals(service.self())) {
+            service.local().detach();
+        }
+    }
+
+    /** The release with the most replicas. A replica of another release counts only once it has loaded a checkpoint. */
+    private String strongest(Predicate<Replica> isCandidate) {
+        Map<String, Integer> counts = new HashMap<>();
+        replicas.all().stream()
+                .filter(replica -> isCurrent(replica) ? !replica.is(Role.SAVING) : replica.is(Role.STANDBY))
+                .forEach(replica -> counts.merge(replica.release(), 1, Integer::sum));
+        return replicas.all().stream()
+                .filter(isCandidate)
+                .max(Comparator.<Replica>comparingInt(replica -> counts.getOrDefault(replica.release(), 0))
+                        .thenComparing(this::isNext)
+                        .thenComparing(this::isCurrent))
+                .map(Replica::release)
+                .orElse(current);
+    }
+
+    void save(ByteWriter out) {
+        out.putText(current).putText(next).putText(original).putText(accepted);
+    }
+
+    void restore(ByteReader in) {
+        current = in.getText(Limits.NAME_BYTES);
+        next = in.getText(Limits.NAME_BYTES);
+        original = in.getText(Limits.NAME_BYTES);
+        accepted = in.getText(Limits.NAME_BYTES);
+    }
+}

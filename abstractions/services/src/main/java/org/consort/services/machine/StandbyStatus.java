@@ -1,0 +1,62 @@
+package org.consort.services.machine;
+
+/**
+ * Why a standby replica does not serve; see {@link Releases}.
+ *
+ * @param message for operators
+ */
+record StandbyStatus(State state, String message) {
+
+    /** A rollout is expected to take less time than this. */
+    private static final int ROLLOUT_TICKS = 1200;
+
+    enum State {
+        /** Another release serves during a rollout. The node is ready, so that the rollout continues. */
+        WAITING,
+        /** The same, but the releases probably differ by mistake. */
+        UNEXPECTED,
+        /** The replica's release is taking over. */
+        TAKING_OVER,
+        /** The replica's release should serve, but can't get the state without an operator. */
+        BLOCKED
+    }
+
+    boolean isReady() {
+        return state == State.WAITING || state == State.UNEXPECTED;
+    }
+
+    /** @param ticks for how long the replica has been standing by */
+    static StandbyStatus of(ReplicatedService service, Replica replica, int ticks) {
+        Releases releases = service.releases();
+        String own = "release '" + replica.release() + "'";
+        if (releases.isBlocked()) {
+            return new StandbyStatus(
+                    State.BLOCKED,
+                    "release '" + releases.original() + "' has stopped without a checkpoint, and the replay of its last"
+                            + " calls by " + own + " could give another state. Start the release that executed these"
+                            + " calls on any node, and then update it. If both releases apply the same rules, "
+                            + ServiceConditions.howToAccept(service.name()));
+        } else if (releases.isNext(replica)) {
+            String failure = service.checkpoints().failures().reason();
+            return releases.isHandingOver() || failure.isEmpty()
+                    ? new StandbyStatus(State.TAKING_OVER, "")
+                    : new StandbyStatus(
+                            State.BLOCKED,
+                            own + " can't take over, because the checkpoint of release '" + releases.current()
+                                    + "' has failed: " + failure
+                                    + ". If both releases apply the same rules, give them the same name");
+        }
+        String waiting = "this node's replica has " + own + ", and stands by while another release serves";
+        long count = service.replicas().all().stream()
+                .map(Replica::release)
+                .distinct()
+                .count();
+        return ticks < ROLLOUT_TICKS && count <= 2
+                ? new StandbyStatus(State.WAITING, waiting)
+                : new StandbyStatus(
+                        State.UNEXPECTED,
+                        waiting + ". It can't take over after a crash, so finish the rollout or roll it back. If all"
+                                + " nodes run the same application, name its release, or make the object's final fields"
+                                + " transient where they differ between the nodes");
+    }
+}

@@ -1,0 +1,246 @@
+package org.consort.services.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Group.Condition.Kind;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.service.ServiceInfo;
+import org.consort.services.machine.Inventory.Warehouse;
+import org.junit.jupiter.api.Test;
+
+/** Only one release executes calls at a time, so a changed rule can't alter the state unnoticed. */
+class HandoverTest extends InventoryFixture {
+
+    private final Warehouse stricter = new Warehouse(5);
+
+    private void reserveSilently(int quantity) {
+        cluster.settled(proxy(0).reserveSilently(quantity));
+    }
+
+    private void startWithOneStandby() {
+        start(0, new Warehouse(100));
+        start(1, new Warehouse(100));
+        start(2, stricter);
+    }
+
+    private CompletableFuture<ServiceInfo> register(int at, Warehouse object) {
+        cluster.at(at).replicate(Inventory.class, NAME, object).active();
+        return cluster.at(at).ready(NAME);
+    }
+
+    private void step() {
+        cluster.nodes.forEach(Cluster.Node::settle);
+        cluster.orderNext();
+    }
+
+    private Outcome.Reason refusal(CompletableFuture<?> call) {
+        return assertInstanceOf(NotExecutedException.class, cluster.failure(call))
+                .reason();
+    }
+
+    @Test
+    void another_release_does_not_replay_a_call_without_a_result() {
+        startAll();
+        reserveSilently(10);
+        cluster.restart();
+
+        start(0, stricter);
+
+        assertCondition(0, Kind.MODEL_FAILED, "has stopped without a checkpoint");
+        assertInstanceOf(
+                IllegalStateException.class, cluster.failure(cluster.at(0).ready(NAME)));
+        assertEquals(Outcome.Reason.NO_SUCH_TARGET, refusal(proxy(1).reserved()));
+
+        start(1, new Warehouse(100)).close();
+
+        cluster.settled(cluster.at(0).ready(NAME));
+        assertEquals(10, stricter.reserved);
+        assertEquals(0, stricter.executed);
+        assertHealthy();
+    }
+
+    @Test
+    void a_planned_stop_whose_checkpoint_fails_does_not_lead_to_a_replay_by_the_next_release() {
+        Warehouse first = new Warehouse(100);
+        start(0, first);
+        reserveSilently(10);
+        first.canSave = false;
+        cluster.leave(0);
+
+        start(0, stricter);
+
+        assertTrue(cluster.nodes.get(0).kinds().contains(Kind.MODEL_FAILED));
+        assertEquals(0, stricter.executed);
+    }
+
+    @Test
+    void an_operator_can_accept_a_replay_by_another_release() {
+        startAll();
+        reserve(1, 3);
+        cluster.restart();
+        start(0, stricter);
+        start(1, new Warehouse(5));
+
+        cluster.settled(cluster.at(0).acceptReplay(NAME));
+
+        assertReserved(3);
+        assertHealthy();
+    }
+
+    @Test
+    void the_original_release_can_still_replay_after_an_accepted_release_gave_other_results() {
+        startAll();
+        reserve(1, 10);
+        cluster.restart();
+        start(0, stricter);
+
+        cluster.failure(cluster.at(0).acceptReplay(NAME));
+        assertCondition(0, Kind.MODEL_FAILED, "differs");
+        start(1, new Warehouse(100));
+        cluster.tick(3);
+
+        assertReserved(10);
+        assertHealthy();
+    }
+
+    @Test
+    void the_rule_changes_at_one_point_of_a_rollout_even_if_the_old_nodes_are_killed() {
+        startAll();
+        for (int step = 0; step < 3; step++) {
+            cluster.crash(0);
+            cluster.join();
+            cluster.settled(register(2, new Warehouse(5)));
+
+            reserveSilently(10);
+
+            // Only the first order arrives while the old release has more replicas.
+            assertReserved(10);
+            assertHealthy();
+        }
+        assertEquals(0, cluster.at(0).list().get(NAME).mismatches());
+    }
+
+    @Test
+    void a_call_during_a_handover_is_either_answered_or_not_executed() {
+        start(0, new Warehouse(100));
+        CompletableFuture<ServiceInfo> ready = register(1, stricter);
+        List<CompletableFuture<Boolean>> calls = new ArrayList<>();
+        for (int i = 0; i < 1000 && !ready.isDone(); i++) {
+            calls.add(proxy(i % 3).reserve(1));
+            step();
+            step();
+        }
+        cluster.settled(ready);
+
+        List<CompletableFuture<Boolean>> refused = calls.stream()
+                .filter(CompletableFuture::isCompletedExceptionally)
+                .toList();
+        assertFalse(refused.isEmpty());
+        refused.forEach(call -> assertEquals(Outcome.Reason.BUSY, refusal(call)));
+        assertTrue(calls.stream().allMatch(CompletableFuture::isDone));
+        assertEquals(calls.size() - refused.size(), stricter.reserved);
+    }
+
+    @Test
+    void the_old_release_continues_if_the_new_release_crashes_at_any_step_of_the_handover() {
+        start(0, new Warehouse(100));
+        boolean hasTakenOver = false;
+        for (int steps = 1; !hasTakenOver; steps++) {
+            CompletableFuture<ServiceInfo> ready = register(2, new Warehouse(5));
+            for (int i = 0; i < steps; i++) {
+                step();
+            }
+            hasTakenOver = ready.isDone();
+            cluster.crash(2);
+            cluster.join();
+            cluster.settle();
+
+            reserve(1, 10);
+
+            assertReserved(10 * steps);
+            assertHealthy();
+        }
+    }
+
+    @Test
+    void a_standby_replica_takes_over_when_the_last_serving_replica_leaves() {
+        startWithOneStandby();
+        cluster.crash(0);
+        reserveSilently(10);
+
+        cluster.leave(0);
+        cluster.settle();
+
+        assertReserved(10);
+        assertEquals(0, stricter.executed);
+    }
+
+    @Test
+    void a_standby_replica_makes_its_node_unready_when_the_last_serving_replica_crashes() {
+        startWithOneStandby();
+        reserveSilently(10);
+
+        cluster.crash(0);
+        cluster.crash(0);
+
+        assertCondition(0, Kind.MODEL_FAILED, "has stopped without a checkpoint");
+    }
+
+    @Test
+    void an_unfinished_rollout_is_a_condition_after_ten_minutes() {
+        startWithOneStandby();
+        cluster.tick(1190);
+        assertHealthy();
+        assertTrue(cluster.at(2).list().get(NAME).detail().contains("stands by"));
+
+        cluster.tick(10);
+
+        assertCondition(2, Kind.MODEL_DEGRADED, "finish the rollout");
+    }
+
+    @Test
+    void a_parameter_that_differs_at_every_node_is_a_condition_at_once() {
+        for (int at = 0; at < 3; at++) {
+            start(at, new Warehouse(at));
+        }
+
+        assertCondition(0, Kind.MODEL_DEGRADED, "transient");
+    }
+
+    @Test
+    void a_release_that_can_not_save_the_state_does_not_take_over() {
+        start(0, new Warehouse(100));
+        stricter.canSave = false;
+
+        start(1, stricter);
+
+        assertCondition(1, Kind.MODEL_FAILED, "save is broken");
+        reserve(1, 10);
+    }
+
+    @Test
+    void the_old_release_keeps_serving_until_it_can_write_a_checkpoint() {
+        Warehouse first = new Warehouse(100);
+        start(0, first);
+        reserve(1, 10);
+        first.canSave = false;
+
+        start(1, stricter);
+
+        assertTrue(cluster.nodes.get(1).messages().contains("can't take over"));
+        reserve(1, 10);
+
+        first.canSave = true;
+        cluster.tick(60);
+
+        assertEquals(20, stricter.reserved);
+        assertHealthy();
+    }
+}
