@@ -24,7 +24,8 @@ public interface ReplicationContext {
 
     /**
      * Makes the objects of all replicas execute this call. The host compares their results, and ejects a replica that
-     * differs from the majority. Call this only while handling a log event.
+     * differs from the majority. Call this only while handling a log event, and only from an
+     * {@linkplain ReplicationAlgorithm#isActive active} algorithm.
      */
     void execute(ServiceCall call);
 

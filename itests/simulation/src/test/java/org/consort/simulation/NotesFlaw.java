@@ -43,6 +43,11 @@ enum NotesFlaw {
         }
 
         @Override
+        public boolean isActive() {
+            return algorithm.isActive();
+        }
+
+        @Override
         public Replication create(ReplicationContext context) {
             return new Flawed(algorithm.create(context), context, flaw);
         }

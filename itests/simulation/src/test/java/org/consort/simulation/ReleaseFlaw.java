@@ -73,6 +73,7 @@ enum ReleaseFlaw {
                 in.getText();
             }
             in.getFlag();
+            in.getFlag();
             in.getList(1, ByteReader::getText);
             entry[in.position()] = 0;
         }

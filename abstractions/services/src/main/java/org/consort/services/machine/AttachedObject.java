@@ -40,7 +40,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
     private final ObjectExecutor executor;
     private final GrowthMeter growth;
     private final Deque<Output> outputs = new ArrayDeque<>();
-    private final List<Vote> unsentVotes = new ArrayList<>();
+    private final Deque<Vote> unsentVotes = new ArrayDeque<>();
     private final Set<Consumer<Optional<ByteBuffer>>> reads = new LinkedHashSet<>();
     private long readBytes;
     private int pendingOperations;
@@ -48,6 +48,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
     private boolean hasBegun;
     private boolean isTrial;
     private boolean hasCaughtUp;
+    private boolean mayVote;
     private boolean isVoting;
     private boolean isOver;
 
@@ -122,7 +123,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
     void beginTrial() {
         hasBegun = true;
         isTrial = true;
-        executor.beginTrial(service.state().checkpoint());
+        executor.beginTrial(service.state().checkpoint(), service.checkpoints().limitBytes());
     }
 
     void end() {
@@ -313,18 +314,31 @@ final class AttachedObject implements ObjectExecutor.Listener {
         sendVotes();
     }
 
+    /** An object votes only from now on, because it would not have saved its state if it had been closed earlier. */
+    void beginVoting() {
+        mayVote = true;
+        sendVotes();
+    }
+
     /** One entry is under way at a time, so the votes of concurrent calls share an entry. */
-    private void sendVotes() {
-        if (isVoting || isOver) {
+    void sendVotes() {
+        while (!unsentVotes.isEmpty()
+                && unsentVotes.getFirst().call() <= service.votes().confirmedIndex()) {
+            unsentVotes.removeFirst();
+        }
+        if (isVoting || isOver || !mayVote) {
             return;
         }
-        unsentVotes.removeIf(vote -> vote.call() <= service.votes().confirmedIndex());
-        if (!unsentVotes.isEmpty()) {
+        long limit = service.machine().departures().voteLimit(service);
+        List<Vote> votes = new ArrayList<>();
+        while (!unsentVotes.isEmpty() && unsentVotes.getFirst().call() < limit) {
+            votes.add(unsentVotes.removeFirst());
+        }
+        if (!votes.isEmpty()) {
             isVoting = true;
             service.machine()
                     .context()
-                    .submitUntilOrdered(EntryCodec.votes(service.name(), service.generation(), unsentVotes));
-            unsentVotes.clear();
+                    .submitUntilOrdered(EntryCodec.votes(service.name(), service.generation(), votes));
         }
     }
 }

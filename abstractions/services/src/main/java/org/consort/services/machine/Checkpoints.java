@@ -60,7 +60,6 @@ final class Checkpoints {
     void requestForCalls() {
         if (state.hasCallsBefore(Long.MAX_VALUE)) {
             request();
-            service.local().advanceCheckpoint();
         }
     }
 
@@ -80,7 +79,7 @@ final class Checkpoints {
     /** Whether a serving replica, or the founder of the service, should save its state now. */
     boolean isDue() {
         boolean isWanted = isAwaitedByReplica
-                || service.releases().needsCheckpoint()
+                || service.isPaused() && state.hasCallsBefore(Long.MAX_VALUE)
                 || requestedIndex > state.checkpoint().through()
                 || !failures.reason().isEmpty()
                 || state.isCheckpointDue(budgetBytes());

@@ -1,9 +1,10 @@
 package org.consort.services.machine;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
@@ -18,6 +19,9 @@ import org.consort.VoterId;
  * calls before that announcement. Later calls are the business of the replicas that stay. If no replica stays, or if
  * the leave takes the majority from a durable group, nobody could write another checkpoint. Calls then pause until the
  * member is gone, so that the checkpoint includes all calls.
+ *
+ * <p>A leaving replica votes only on the calls whose checkpoint it waits for. So every acknowledged call was executed
+ * by a replica that will save it.
  */
 final class Departures {
 
@@ -34,7 +38,7 @@ final class Departures {
     private final CompletableFuture<Boolean> mayLeave = new CompletableFuture<>();
 
     /** The services whose checkpoints this member may still have to wait for. */
-    private final Deque<ReplicatedService> awaited = new ArrayDeque<>();
+    private final Set<ReplicatedService> awaited = new LinkedHashSet<>();
 
     private boolean isRequested;
     private boolean isSubmitting;
@@ -55,6 +59,26 @@ final class Departures {
                 && (leaving.containsValue(true) || leaving.keySet().containsAll(replicas));
     }
 
+    /** The replicas that are not leaving. */
+    List<MemberId> staying(List<MemberId> replicas) {
+        return leaving.isEmpty()
+                ? replicas
+                : replicas.stream().filter(member -> !isLeaving(member)).toList();
+    }
+
+    /** This member may vote on the calls before the returned index. */
+    long voteLimit(ReplicatedService service) {
+        if (announcedIndex == 0 || !service.descriptor().replaysCalls()) {
+            return Long.MAX_VALUE;
+        }
+        return awaited.contains(service) && !mayLeave.isDone() ? awaitedLimit(service) : 0;
+    }
+
+    /** This member waits for a checkpoint of the calls before the returned index. */
+    private long awaitedLimit(ReplicatedService service) {
+        return pause(service.serving()) ? Long.MAX_VALUE : announcedIndex;
+    }
+
     /** A member has announced its leave. */
     void announced(MemberId member, boolean blocksGroup) {
         leaving.merge(member, blocksGroup, Boolean::logicalOr);
@@ -62,19 +86,21 @@ final class Departures {
             isSubmitting = false;
             announcedIndex = machine.index();
         }
+        List<ReplicatedService> services = machine.services().stream()
+                .filter(service -> service.descriptor().replaysCalls())
+                .toList();
         awaited.clear();
-        for (ReplicatedService service : machine.services()) {
-            if (service.descriptor().replaysCalls()) {
-                boolean isPaused = pause(service.serving());
-                if (isPaused || service.replicas().of(member).isPresent()) {
-                    service.checkpoints().requestForCalls();
-                }
-                if (isRequested
-                        && (isPaused || service.replicas().of(machine.self()).isPresent())) {
-                    awaited.add(service);
-                }
+        for (ReplicatedService service : services) {
+            if (service.replicas().of(member).isPresent()) {
+                service.checkpoints().requestForCalls();
+            }
+            if (isRequested
+                    && (pause(service.serving())
+                            || service.replicas().of(machine.self()).isPresent())) {
+                awaited.add(service);
             }
         }
+        services.forEach(ReplicatedService::settle);
         check();
     }
 
@@ -119,8 +145,8 @@ final class Departures {
             machine.context().submitUntilOrdered(EntryCodec.leave(blocksGroup));
             return;
         }
-        while (!awaited.isEmpty() && !isAwaited(awaited.getFirst())) {
-            awaited.removeFirst();
+        for (Iterator<ReplicatedService> all = awaited.iterator(); all.hasNext() && !isAwaited(all.next()); ) {
+            all.remove();
         }
         if (awaited.isEmpty()) {
             mayLeave.complete(true);
@@ -143,7 +169,7 @@ final class Departures {
     }
 
     private boolean isAwaited(ReplicatedService service) {
-        return service.state().hasCallsBefore(pause(service.serving()) ? Long.MAX_VALUE : announcedIndex)
+        return service.state().hasCallsBefore(awaitedLimit(service))
                 && service.checkpoints().isPossible();
     }
 

@@ -66,6 +66,7 @@ final class Invoker {
 
     Invoker(
             ServiceSpec<?> spec,
+            boolean isActive,
             ValueEncoding encoding,
             Set<Integer> ownComponents,
             Map<Thread, RunningCall> byThread,
@@ -73,7 +74,7 @@ final class Invoker {
         this.active = active;
         this.service = spec.name();
         this.object = spec.object();
-        this.isActive = spec.algorithm().equals(ServiceSpec.ACTIVE);
+        this.isActive = isActive;
         this.isStateful = !spec.stateless();
         this.encoding = encoding;
         this.ownComponents = ownComponents;

@@ -89,14 +89,14 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
 
     /** See {@link org.consort.service.Services#register}. */
     Registration register(ServiceSpec<?> spec) {
-        if (algorithm(spec.algorithm()).isEmpty()) {
-            throw new IllegalArgumentException("service '" + spec.name() + "': the replication algorithm '"
-                    + spec.algorithm() + "' is not installed on this node; installed algorithms: " + algorithms());
-        }
+        ReplicationAlgorithm algorithm = algorithm(spec.algorithm())
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "service '" + spec.name() + "': the replication algorithm '" + spec.algorithm()
+                                + "' is not installed on this node; installed algorithms: " + algorithms()));
         ValueEncoding encoding = spec.encoding().orElse(plain);
         new ServiceInterface(spec.type()).check(encoding);
         ObjectProgress progress = ObjectProgress.of(kept, spec.name(), spec.object());
-        RegisteredObject object = new RegisteredObject(spec, encoding, running, active, progress);
+        RegisteredObject object = new RegisteredObject(spec, algorithm.isActive(), encoding, running, active, progress);
         RegisteredObject present = registered.merge(spec.name(), object, (old, next) -> old);
         if (present != object && !present.replace(object)) {
             throw new IllegalStateException(

@@ -23,6 +23,9 @@ final class LocalReplica {
     private static final int MAX_RETRY_TICKS = 600;
     private static final int MAX_DOUBLINGS = 16;
 
+    /** How long a handover waits for an object that lags behind the checkpoint. */
+    private static final int HANDOVER_TICKS = 10;
+
     /** If an object fails after it has served for this long, the pause before its retry is the shortest again. */
     private static final long STABLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -49,6 +52,10 @@ final class LocalReplica {
     private Optional<StandbyStatus> standby = Optional.empty();
 
     private int standbyTicks;
+
+    /** For how long the service has been waiting for a replica to stand by or to serve. */
+    private int interruptedTicks;
+
     private boolean isReplaying;
     private boolean acceptsReplay;
     private boolean isSubmitting;
@@ -76,6 +83,13 @@ final class LocalReplica {
         return isServing;
     }
 
+    /** Whether this member may still have to write the last checkpoint of a closed object. */
+    boolean isWithdrawing() {
+        return attached.isPresent()
+                && (object.filter(RegisteredObject::isClosed).isPresent()
+                        || retirement.filter(Retirement.SAVING::equals).isPresent());
+    }
+
     /** Whether this member has nothing to do with a service of this name. */
     boolean isUnused() {
         return !isSubmitting && machine.registered(name).isEmpty() && service().isEmpty();
@@ -93,6 +107,7 @@ final class LocalReplica {
     void tick() {
         retryTicks = Math.max(0, retryTicks - 1);
         standbyTicks++;
+        interruptedTicks++;
         writer.ifPresent(CheckpointWriter::tick);
         attached.filter(current -> isServing)
                 .ifPresent(current -> current.growth().tick());
@@ -115,12 +130,19 @@ final class LocalReplica {
         if (object.isPresent() && !object.equals(registered)) {
             withdraw(object.get());
         }
+        if (service()
+                .filter(service ->
+                        service.serving().isEmpty() || service.releases().awaitsStandby())
+                .isEmpty()) {
+            interruptedTicks = 0;
+        }
         Optional<Replica> role = role();
         if (role.isEmpty()) {
             detach();
             writer = Optional.empty();
         }
         if (machine.isMember()) {
+            attached.ifPresent(AttachedObject::sendVotes);
             role.ifPresentOrElse(this::follow, () -> register(registered));
         }
         if (service().stream()
@@ -142,7 +164,7 @@ final class LocalReplica {
         Optional<StandbyStatus> before = standby;
         standbyTicks = before.isEmpty() ? 0 : standbyTicks;
         standby = role().filter(role -> role.is(Role.STANDBY) && object.isPresent() && !isSubmitting)
-                .map(role -> StandbyStatus.of(service().orElseThrow(), role, standbyTicks));
+                .map(role -> StandbyStatus.of(service().orElseThrow(), role, standbyTicks, interruptedTicks));
         if (!standby.equals(before)) {
             conditions.showStandby(standby);
             machine.registered(name)
@@ -251,6 +273,12 @@ final class LocalReplica {
         if (object.isEmpty() && retirement.isEmpty()) {
             adopt(service, role);
         }
+        if (retirement.isEmpty()
+                && object.filter(registered -> registered.matches(role)).isEmpty()) {
+            // The previous version of the model's bundle has asked for this role, for another object.
+            object = Optional.empty();
+            retirement = Optional.of(Retirement.WITHDRAWN);
+        }
         if (retirement.isPresent()) {
             retire(role, retirement.get());
             return;
@@ -275,21 +303,25 @@ final class LocalReplica {
             serve(service, registered, current);
         }
         if (!isSubmitting && machine.hasJoined()) {
-            if (current.hasCaughtUp() && role.is(Role.LOADING)) {
-                submit(EntryCodec.serve(name, role.since(), acceptsReplay));
-            } else if (!Arrays.equals(
-                    role.properties().bytes(), registered.properties().bytes())) {
-                submit(EntryCodec.replicate(request(registered)));
-            } else if (isServing && service.releases().awaitsStandby()) {
-                standByWhenIdle(current);
-            }
+            updateRole(role, registered, current);
         }
         advanceCheckpoint();
     }
 
-    /** Only a serving replica can answer callers, so the object has to finish its calls first. */
+    private void updateRole(Replica role, RegisteredObject registered, AttachedObject current) {
+        if (current.hasCaughtUp() && role.is(Role.LOADING)) {
+            submit(EntryCodec.serve(name, role.since(), acceptsReplay));
+        } else if (!Arrays.equals(
+                role.properties().bytes(), registered.properties().bytes())) {
+            submit(EntryCodec.replicate(request(registered)));
+        } else if (role.is(Role.READY) && service().orElseThrow().releases().awaitsStandby()) {
+            standByWhenIdle(current);
+        }
+    }
+
+    /** Only a serving replica can answer callers, so the object gets some time to finish its calls. */
     private void standByWhenIdle(AttachedObject current) {
-        if (current.isIdle()) {
+        if (current.isIdle() || interruptedTicks >= HANDOVER_TICKS) {
             submit(EntryCodec.standBy(name));
         } else {
             machine.tickLater(this);
@@ -299,15 +331,14 @@ final class LocalReplica {
     /** After an update of the model's bundle, the log still has the role that the previous version asked for. */
     private void adopt(ReplicatedService service, Replica role) {
         object = machine.registered(name)
-                .filter(registered -> role.is(Role.READY)
+                .filter(registered -> (role.is(Role.READY) || role.is(Role.STANDBY))
                         && registered.failure().isEmpty()
-                        && registered.release().equals(role.release())
-                        && registered.methods().equals(role.methods())
                         && service.descriptor()
                                 .incompatibility(registered.descriptor())
                                 .isEmpty()
-                        && (!service.descriptor().replaysCalls() || registered.isAt(service.state())));
-        retirement = object.isPresent() ? Optional.empty() : Optional.of(Retirement.WITHDRAWN);
+                        && (role.is(Role.STANDBY)
+                                || !service.descriptor().replaysCalls()
+                                || registered.isAt(service.state())));
     }
 
     private void begin(ReplicatedService service, RegisteredObject registered, AttachedObject current) {
@@ -341,6 +372,9 @@ final class LocalReplica {
         conditions.clearReplay();
         if (service.descriptor().replaysCalls()) {
             registered.onClose(() -> service.checkpoints().saveAtClose(current.executor()));
+        }
+        if (!registered.isClosed()) {
+            current.beginVoting();
         }
         if (registered.methods().hasReadOnly()) {
             machine.router().reads().listen();

@@ -113,10 +113,10 @@ final class ObjectExecutor {
     }
 
     /** Checks that the object can load a checkpoint, and can save the state for a rollback. */
-    void beginTrial(Checkpoint checkpoint) {
+    void beginTrial(Checkpoint checkpoint, long limitBytes) {
         post("load the state", () -> load(checkpoint));
         post("save the state", () -> {
-            saveTo(new CheckpointOutput(Long.MAX_VALUE, false));
+            saveTo(new CheckpointOutput(limitBytes, false));
             report(listener::caughtUp);
         });
     }

@@ -48,6 +48,7 @@ final class RegisteredObject {
 
     RegisteredObject(
             ServiceSpec<?> spec,
+            boolean isActive,
             ValueEncoding encoding,
             Map<Thread, RunningCall> running,
             Map<Thread, String> active,
@@ -57,6 +58,7 @@ final class RegisteredObject {
                 spec.name(),
                 spec.algorithm(),
                 encoding.name(),
+                isActive,
                 !spec.stateless(),
                 List.of(spec.type().getName()));
         this.release = descriptor.replaysCalls()
@@ -64,7 +66,7 @@ final class RegisteredObject {
                 : Releases.NONE;
         this.properties = ServiceProperties.of(spec.properties());
         this.methods = OfferedMethods.of(spec, encoding);
-        this.invoker = new Invoker(spec, encoding, methods.components(), running, active);
+        this.invoker = new Invoker(spec, isActive, encoding, methods.components(), running, active);
         this.executor = new SequentialExecutor(progress);
         this.executed = new ExecutedCalls(progress);
         this.diverged = progress.field("diverged", new AtomicBoolean());
@@ -113,6 +115,11 @@ final class RegisteredObject {
 
     String release() {
         return release;
+    }
+
+    /** Whether the log describes this object's release and interface. */
+    boolean matches(Replica role) {
+        return release.equals(role.release()) && methods.equals(role.methods());
     }
 
     Object object() {

@@ -66,10 +66,6 @@ final class Releases {
         return !next.equals(current) && (isSaved() || service.checkpoints().isPossible());
     }
 
-    boolean needsCheckpoint() {
-        return isHandingOver() && !isSaved();
-    }
-
     /** Whether a handover waits only for the serving replicas to stand by. */
     boolean awaitsStandby() {
         return isHandingOver() && isSaved();

@@ -189,12 +189,17 @@ final class ReplicatedService implements ReplicationContext {
                             + encoding + "'"));
         } else if (serving.isEmpty()) {
             return Optional.of(whyNotServing());
-        } else if (descriptor.replaysCalls() && machine.departures().pause(serving)) {
-            return busy("it is writing its last checkpoint before a node stops");
-        } else if (releases.isHandingOver()) {
-            return busy("it is handing its state over to another release");
+        } else if (isPaused()) {
+            return busy("it is writing a checkpoint before "
+                    + (releases.isHandingOver() ? "another release takes over" : "a node stops"));
         }
         return Optional.empty();
+    }
+
+    /** Whether calls are refused so that the next checkpoint includes all calls. */
+    boolean isPaused() {
+        return releases.isHandingOver()
+                || descriptor.replaysCalls() && machine.departures().pause(serving);
     }
 
     Refusal whyNotServing() {
@@ -246,10 +251,7 @@ final class ReplicatedService implements ReplicationContext {
 
     /** Whether a caller at this member waits, or this member is writing the last checkpoint of a withdrawn object. */
     boolean isAwaited() {
-        return !callers.isEmpty()
-                || replicas.of(self())
-                        .filter(replica -> replica.is(Role.SAVING))
-                        .isPresent();
+        return !callers.isEmpty() || local().isWithdrawing();
     }
 
     /**
@@ -314,7 +316,10 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     private void countVotes(List<MemberId> voters) {
-        if (votes.count(voters, replication::confirmed)) {
+        if (votes.count(
+                voters,
+                descriptor.replaysCalls() ? machine.departures().staying(voters) : voters,
+                replication::confirmed)) {
             if (!descriptor.stateful()) {
                 state.commit(votes.confirmedIndex(), List.of());
             }

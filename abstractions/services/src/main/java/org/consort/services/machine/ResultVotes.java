@@ -65,14 +65,18 @@ final class ResultVotes {
      * Confirms all calls that have enough votes.
      *
      * @param replicas those that serve, longest-serving first
+     * @param staying those replicas that are not leaving. They can decide alone; see {@link Departures}
      * @param confirmed gets the index of each confirmed call, and a member that has voted for its result
      * @return whether any call was confirmed
      */
-    boolean count(List<MemberId> replicas, BiConsumer<Long, MemberId> confirmed) {
+    boolean count(List<MemberId> replicas, List<MemberId> staying, BiConsumer<Long, MemberId> confirmed) {
         long before = confirmedIndex;
         while (!open.isEmpty()) {
             Poll poll = open.firstEntry().getValue();
             Optional<MemberId> winner = winner(poll, replicas);
+            if (winner.isEmpty() && !staying.isEmpty() && staying.size() < replicas.size()) {
+                winner = winner(poll, staying);
+            }
             if (winner.isEmpty()) {
                 break;
             }

@@ -3,20 +3,16 @@ package org.consort.services.machine;
 import java.util.List;
 import java.util.Optional;
 import org.consort.service.ServiceInfo;
-import org.consort.service.ServiceSpec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /** The properties of a service that must be the same at all its replicas. */
-record ServiceDescriptor(String name, String algorithm, String encoding, boolean stateful, List<String> interfaces) {
+record ServiceDescriptor(
+        String name, String algorithm, String encoding, boolean isActive, boolean stateful, List<String> interfaces) {
 
     ServiceDescriptor {
         interfaces = List.copyOf(interfaces);
-    }
-
-    boolean isActive() {
-        return algorithm.equals(ServiceSpec.ACTIVE);
     }
 
     /** Whether an object that loads an old checkpoint has to execute calls again. */
@@ -50,6 +46,7 @@ record ServiceDescriptor(String name, String algorithm, String encoding, boolean
         out.putText(name);
         out.putText(algorithm);
         out.putText(encoding);
+        out.putFlag(isActive);
         out.putFlag(stateful);
         out.putList(interfaces, ByteWriter::putText);
     }
@@ -65,6 +62,7 @@ record ServiceDescriptor(String name, String algorithm, String encoding, boolean
                 name,
                 algorithm,
                 encoding,
+                in.getFlag(),
                 in.getFlag(),
                 in.getList(Limits.INTERFACES, each -> each.getText(Limits.NAME_BYTES)));
     }

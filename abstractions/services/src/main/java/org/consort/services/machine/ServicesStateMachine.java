@@ -496,9 +496,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     @Override
     public CompletableFuture<?> prepareToLeave() {
-        if (!joined
-                || services.values().stream()
-                        .noneMatch(service -> service.descriptor().replaysCalls())) {
+        if (services.values().stream().noneMatch(service -> service.descriptor().replaysCalls())) {
             return CompletableFuture.completedFuture(true);
         }
         context().execute(() -> {

@@ -10,10 +10,13 @@ record StandbyStatus(State state, String message) {
     /** A rollout is expected to take less time than this. */
     private static final int ROLLOUT_TICKS = 1200;
 
+    /** Blocking calls time out after this time. */
+    private static final int INTERRUPTION_TICKS = 60;
+
     enum State {
         /** Another release serves during a rollout. The node is ready, so that the rollout continues. */
         WAITING,
-        /** The same, but the releases probably differ by mistake. */
+        /** The node is ready, but the rollout does not go as expected. */
         UNEXPECTED,
         /** The replica's release is taking over. */
         TAKING_OVER,
@@ -25,8 +28,11 @@ record StandbyStatus(State state, String message) {
         return state == State.WAITING || state == State.UNEXPECTED;
     }
 
-    /** @param ticks for how long the replica has been standing by */
-    static StandbyStatus of(ReplicatedService service, Replica replica, int ticks) {
+    /**
+     * @param ticks for how long the replica has been standing by
+     * @param interruptedTicks for how long no replica has served
+     */
+    static StandbyStatus of(ReplicatedService service, Replica replica, int ticks, int interruptedTicks) {
         Releases releases = service.releases();
         String own = "release '" + replica.release() + "'";
         if (releases.isBlocked()) {
@@ -45,6 +51,11 @@ record StandbyStatus(State state, String message) {
                             own + " can't take over, because the checkpoint of release '" + releases.current()
                                     + "' has failed: " + failure
                                     + ". If both releases apply the same rules, give them the same name");
+        } else if (interruptedTicks >= INTERRUPTION_TICKS) {
+            return new StandbyStatus(
+                    State.UNEXPECTED,
+                    "no replica serves, because release '" + releases.current()
+                            + "' is still loading or saving the state: check whether its objects hang");
         }
         String waiting = "this node's replica has " + own + ", and stands by while another release serves";
         long count = service.replicas().all().stream()

@@ -21,6 +21,11 @@ public final class ActiveAlgorithm implements ReplicationAlgorithm {
     }
 
     @Override
+    public boolean isActive() {
+        return true;
+    }
+
+    @Override
     public Replication create(ReplicationContext context) {
         return new ActiveReplication(context);
     }

@@ -26,6 +26,11 @@ public final class HotStandbyAlgorithm implements ReplicationAlgorithm {
     }
 
     @Override
+    public boolean isActive() {
+        return false;
+    }
+
+    @Override
     public Replication create(ReplicationContext context) {
         return new HotStandbyReplication(context);
     }

@@ -62,6 +62,20 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         settle();
     }
 
+    /** Lets time pass for everything except the worker threads of one member, as if its object were hanging. */
+    void tickWithoutWorkers(int node, int ticks) {
+        Node stuck = nodes.get(node);
+        for (int tick = 0; tick < ticks; tick++) {
+            nodes.forEach(Node::fireTimers);
+            do {
+                nodes.stream().filter(each -> each != stuck).forEach(Node::settle);
+                while (!stuck.tasks().isEmpty()) {
+                    stuck.tasks().remove(0).run();
+                }
+            } while (orderNext());
+        }
+    }
+
     /** Stops a node gracefully. */
     void leave(int node) {
         settled(nodes.get(node).machine.prepareToLeave());

@@ -8,12 +8,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.consort.Group.Condition.Kind;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
+import org.consort.Registration;
 import org.consort.service.ServiceInfo;
 import org.consort.services.machine.Inventory.Warehouse;
+import org.consort.services.replication.ActiveAlgorithm;
+import org.consort.spi.replication.Replication;
+import org.consort.spi.replication.ReplicationAlgorithm;
+import org.consort.spi.replication.ReplicationContext;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only one release executes calls at a time, so a changed rule can't alter the state unnoticed. */
 class HandoverTest extends InventoryFixture {
@@ -38,6 +46,16 @@ class HandoverTest extends InventoryFixture {
     private void step() {
         cluster.nodes.forEach(Cluster.Node::settle);
         cluster.orderNext();
+    }
+
+    private void stepUntil(BooleanSupplier isReached) {
+        for (int steps = 0; !isReached.getAsBoolean(); steps++) {
+            assertTrue(steps < 1000, "the cluster makes no progress");
+            cluster.nodes.forEach(Cluster.Node::settle);
+            if (!isReached.getAsBoolean()) {
+                cluster.orderNext();
+            }
+        }
     }
 
     private Outcome.Reason refusal(CompletableFuture<?> call) {
@@ -241,6 +259,161 @@ class HandoverTest extends InventoryFixture {
         cluster.tick(60);
 
         assertEquals(20, stricter.reserved);
+        assertHealthy();
+    }
+
+    @Test
+    void a_release_whose_state_exceeds_the_memory_budget_does_not_take_over() {
+        cluster.stateLimitBytes = 4 << 20;
+        start(0, new Warehouse(100));
+        reserve(1, 10);
+        stricter.bytesPerPiece = 1 << 20;
+
+        start(1, stricter);
+
+        assertCondition(1, Kind.MODEL_FAILED, "memory budget");
+    }
+
+    @Test
+    void an_old_replica_that_hangs_does_not_prevent_the_handover() {
+        for (int at = 3; at < 6; at++) {
+            cluster.join();
+        }
+        startAll();
+        proxy(1).reserveSilently(10);
+        register(3, new Warehouse(5));
+        register(4, new Warehouse(5));
+        register(5, stricter);
+
+        cluster.tickWithoutWorkers(0, 60);
+        CompletableFuture<Integer> reserved = proxy(5).reserved();
+        cluster.tickWithoutWorkers(0, 1);
+
+        assertEquals(10, reserved.getNow(0));
+    }
+
+    @Test
+    void a_standby_replica_reports_that_the_new_release_hangs_while_it_loads() {
+        start(0, new Warehouse(100));
+        register(1, stricter);
+        stepUntil(() -> cluster.at(0).list().get(NAME).detail().contains("stands by"));
+
+        cluster.tickWithoutWorkers(1, 61);
+
+        assertCondition(0, Kind.MODEL_DEGRADED, "no replica serves");
+    }
+
+    @Test
+    void an_update_of_the_model_at_a_standby_replica_causes_no_handover() {
+        Warehouse first = new Warehouse(100);
+        start(0, first);
+        start(1, stricter);
+
+        cluster.replace(
+                0,
+                node -> node.services().replicate(Inventory.class, NAME, first).active());
+        cluster.tick(10);
+
+        assertFalse(cluster.settled(proxy(0).reserve(10)));
+    }
+
+    @Test
+    void an_object_that_is_closed_right_after_its_first_answer_saves_that_call() {
+        Registration first = start(0, new Warehouse(100));
+        CompletableFuture<Void> call = proxy(1).reserveSilently(10);
+        first.close();
+        cluster.settle();
+        Registration second = cluster.at(1)
+                .replicate(Inventory.class, NAME, new Warehouse(100))
+                .active();
+        stepUntil(call::isDone);
+
+        second.close();
+        start(0, stricter);
+
+        assertReserved(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_leaving_replica_saves_every_call_that_it_confirms_while_the_other_replica_closes(boolean mayLeaveAlready) {
+        start(0, new Warehouse(100));
+        Registration other = start(1, new Warehouse(100));
+        start(2, stricter);
+        reserve(1, 10);
+        CompletableFuture<?> mayLeave = cluster.nodes.get(0).machine.prepareToLeave();
+        cluster.nodes.get(0).settle();
+        stepUntil(() -> !mayLeaveAlready || mayLeave.isDone());
+        CompletableFuture<Void> call = proxy(2).reserveSilently(1);
+
+        other.close();
+        cluster.settled(mayLeave);
+        cluster.crash(0);
+
+        cluster.settled(call);
+        assertReserved(11);
+    }
+
+    @Test
+    void the_releases_of_a_custom_active_algorithm_are_kept_apart_too() {
+        algorithm = "custom";
+        ReplicationAlgorithm custom = new ReplicationAlgorithm() {
+            @Override
+            public String name() {
+                return algorithm;
+            }
+
+            @Override
+            public boolean isActive() {
+                return true;
+            }
+
+            @Override
+            public Replication create(ReplicationContext context) {
+                return new ActiveAlgorithm().create(context);
+            }
+        };
+        cluster.nodes.forEach(node -> node.services().install(custom));
+        Registration first = start(0, new Warehouse(100));
+        reserveSilently(10);
+
+        first.close();
+        start(0, stricter);
+
+        assertReserved(10);
+    }
+
+    @Test
+    void an_update_of_the_model_waits_from_the_close_of_an_object_until_its_checkpoint_is_written() {
+        Registration first = start(0, new Warehouse(100));
+        reserveSilently(10);
+
+        first.close();
+        stepUntil(() -> !cluster.nodes.get(0).machine.isAwaited());
+
+        assertEquals(0, state(0).operationCount());
+    }
+
+    @Test
+    void an_object_does_not_inherit_the_role_of_another_release_across_an_update_of_the_model() {
+        start(0, new Warehouse(100));
+        start(1, new Warehouse(100));
+        Cluster.Node old = cluster.nodes.get(2);
+        old.holds = true;
+        start(2, new Warehouse(100)).close();
+        cluster.replace(2, node -> {
+            node.holds = true;
+            node.services().replicate(Inventory.class, NAME, stricter).active();
+        });
+        cluster.settle();
+
+        old.release();
+        cluster.nodes.get(2).holds = false;
+        cluster.nodes.get(2).release();
+        cluster.settle();
+        reserveSilently(10);
+
+        assertEquals(0, stricter.executed);
         assertHealthy();
     }
 }

@@ -30,6 +30,11 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
     }
 
     @Override
+    public boolean isActive() {
+        return false;
+    }
+
+    @Override
     public Replication create(ReplicationContext context) {
         return new Passive(context);
     }

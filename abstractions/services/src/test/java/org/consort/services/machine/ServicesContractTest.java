@@ -40,8 +40,13 @@ class ServicesContractTest extends AbstractionContract {
         String name = "s" + random.between(1, 3);
         String algorithm = random.chance(0.5) ? "active" : "hot-standby";
         byte[] bytes = ("v" + random.any()).getBytes(StandardCharsets.UTF_8);
-        ServiceDescriptor descriptor =
-                new ServiceDescriptor(name, algorithm, "plain", random.chance(0.7), List.of("java.lang.Runnable"));
+        ServiceDescriptor descriptor = new ServiceDescriptor(
+                name,
+                algorithm,
+                "plain",
+                algorithm.equals("active"),
+                random.chance(0.7),
+                List.of("java.lang.Runnable"));
         long generation = random.between(2, 12);
         long index = random.between(2, 60);
         return switch (random.below(19)) {
