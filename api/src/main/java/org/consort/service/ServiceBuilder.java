@@ -65,11 +65,10 @@ public final class ServiceBuilder<T> {
      * <p>The default name is a fingerprint of the object's code and parameters:
      *
      * <ul>
-     *   <li>The code is the object's class, the classes from the same JAR whose instances are in its final fields, and
-     *       all classes that these classes refer to and that their class loader can read. It excludes the JDK, OSGi,
-     *       SLF4J and Consort.
-     *   <li>The parameters are the primitive values, enum constants, big numbers and durations in the object's final
-     *       fields, including those in records. Transient fields are ignored.
+     *   <li>The code is the application's classes in the object's JAR, folder or bundle, and the classes that the
+     *       object's class refers to. It excludes the JDK, OSGi, SLF4J and Consort.
+     *   <li>The parameters are the primitive values, enum constants, big numbers and durations that the object reaches
+     *       through final fields of the application's classes. Transient fields are ignored.
      * </ul>
      *
      * <p>Name the release if the rules depend on anything else that is not part of the saved state.

@@ -61,9 +61,10 @@ class StructureTest {
         all.forEach((module, classes) -> {
             if (module.isMachine()) {
                 // The Remote Services provider is a client of the API. No state machine calls it, and it logs and has
-                // timeouts.
+                // timeouts. A release is identified on the user's thread, from class files.
                 classes.stream()
                         .filter(type -> !type.getPackageName().equals("org.consort.services.osgi"))
+                        .filter(type -> !type.getPackageName().equals("org.consort.services.release"))
                         .forEach(machines::add);
             }
             classes.stream()

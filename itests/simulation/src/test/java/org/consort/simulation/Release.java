@@ -88,7 +88,10 @@ record Release(int mostPerOrder, boolean hasNewTypes, boolean canLoad) {
 
     abstract static class Warehouse implements Replicated {
         private final Release release;
-        private final Consumer<String> executes;
+
+        /** Not a part of the release: it captures the time at which the object was created. */
+        private final transient Consumer<String> executes;
+
         private final List<String> accepted = new ArrayList<>();
 
         Warehouse(Release release, Consumer<String> executes) {

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
+import org.consort.services.release.ReleaseFingerprint;
 import org.consort.spi.replication.ValueEncoding;
 
 /**

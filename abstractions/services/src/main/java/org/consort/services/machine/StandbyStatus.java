@@ -1,5 +1,7 @@
 package org.consort.services.machine;
 
+import org.consort.services.release.ReleaseFingerprint;
+
 /**
  * Why a standby replica does not serve; see {@link Releases}.
  *
@@ -41,7 +43,8 @@ record StandbyStatus(State state, String message) {
                     "release '" + releases.original() + "' has stopped without a checkpoint, and the replay of its last"
                             + " calls by " + own + " could give another state. Start the release that executed these"
                             + " calls on any node, and then update it. If both releases apply the same rules, "
-                            + ServiceConditions.howToAccept(service.name()));
+                            + ServiceConditions.howToAccept(service.name())
+                            + hint(replica.release(), releases.original()));
         } else if (releases.isNext(replica)) {
             String failure = service.checkpoints().failures().reason();
             return releases.isHandingOver() || failure.isEmpty()
@@ -66,8 +69,14 @@ record StandbyStatus(State state, String message) {
                 ? new StandbyStatus(State.WAITING, waiting)
                 : new StandbyStatus(
                         State.UNEXPECTED,
-                        waiting + ". It can't take over after a crash, so finish the rollout or roll it back. If all"
-                                + " nodes run the same application, name its release, or make the object's final fields"
-                                + " transient where they differ between the nodes");
+                        waiting + ". It can't take over after a crash, so finish the rollout or roll it back"
+                                + hint(replica.release(), releases.current()));
+    }
+
+    private static String hint(String release, String other) {
+        return !release.equals(other) && ReleaseFingerprint.haveSameCode(release, other)
+                ? ". The releases have the same code, and differ only in a final field. If that field is not a rule,"
+                        + " but a port or a start time for example, make it transient or name the release"
+                : "";
     }
 }

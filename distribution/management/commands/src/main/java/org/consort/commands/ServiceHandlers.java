@@ -42,7 +42,8 @@ final class ServiceHandlers {
                                 "service accept NAME [--force]",
                                 "Accept a replay by another release, or with other results",
                                 "POST ~/service-replays/{NAME}")
-                        .destroys("effects of the calls to '{NAME}' since its last checkpoint")
+                        .destroys(
+                                "if the rules have changed, effects of the calls to '{NAME}' since its last checkpoint")
                         .prints(columns),
                 new Command("service remove NAME [--force]", "Delete a service's state", "DELETE ~/services/{NAME}")
                         .destroys("the state of '{NAME}'")

@@ -1,9 +1,13 @@
-package org.consort.services.machine;
+package org.consort.services.release;
 
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLConnection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,14 +15,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
-/** Reads the class file of an application's class, and the class files that it refers to. Loads no class. */
+/** Reads the class files on which the behaviour of a class may depend. Loads no class. */
 final class ClassFiles {
 
     /** Updating the JDK or the container does not change the release of an application. */
     private static final List<String> PLATFORM = List.of("java/", "org/consort/", "org/osgi/", "org/slf4j/");
 
+    private static final Pattern VERSIONED = Pattern.compile("!/META-INF/versions/\\d+/");
     private static final int HEADER_BYTES = 8;
     private static final int UTF8 = 1;
     private static final int LONG = 5;
@@ -28,41 +35,59 @@ final class ClassFiles {
     private ClassFiles() {}
 
     /**
-     * Visits the class files in an order that depends only on their content.
+     * Visits the class, the classes that it refers to directly or indirectly, and the other {@link ApplicationClasses}
+     * beside it, which may be injected. The order depends only on the class files.
      *
      * @return false if the class has no class file, because it is generated
      */
     static boolean visit(Class<?> root, Consumer<byte[]> visitor) throws IOException {
-        String rootName = root.getName().replace('.', '/');
+        ClassLoader loader = root.getClassLoader();
+        String rootName = ApplicationClasses.nameOf(root);
+        URL location = loader == null ? null : loader.getResource(rootName);
+        if (location == null) {
+            return false;
+        }
+        ApplicationClasses application = new ApplicationClasses(root);
         Set<String> seen = new HashSet<>(Set.of(rootName));
         for (Deque<String> queue = new ArrayDeque<>(seen); !queue.isEmpty(); ) {
-            Optional<byte[]> file = read(root.getClassLoader(), queue.remove());
+            Optional<byte[]> file = read(loader, queue.remove());
             if (file.isPresent()) {
                 visitor.accept(file.get());
                 for (String name : referencedClasses(file.get())) {
-                    if (seen.add(name) && (packageOf(name).equals(packageOf(rootName)) || !isPlatform(name))) {
+                    if (seen.add(name) && (application.contains(name) || !isPlatform(name))) {
                         queue.add(name);
                     }
                 }
             }
         }
-        // Every class file refers to a superclass.
-        return seen.size() > 1;
-    }
-
-    private static String packageOf(String name) {
-        return name.substring(0, name.lastIndexOf('/') + 1);
-    }
-
-    private static boolean isPlatform(String name) throws IOException {
-        return PLATFORM.stream().anyMatch(name::startsWith)
-                || read(ClassLoader.getPlatformClassLoader(), name).isPresent();
-    }
-
-    private static Optional<byte[]> read(ClassLoader loader, String name) throws IOException {
-        try (InputStream in = loader.getResourceAsStream(name + ".class")) {
-            return in == null ? Optional.empty() : Optional.of(in.readAllBytes());
+        for (String name : new TreeSet<>(application.list(location))) {
+            if (seen.add(name)) {
+                read(loader, name).ifPresent(visitor);
+            }
         }
+        return true;
+    }
+
+    private static boolean isPlatform(String name) {
+        return PLATFORM.stream().anyMatch(name::startsWith)
+                || ClassLoader.getPlatformClassLoader().getResource(name) != null;
+    }
+
+    /** Reads the base version from a multi-release JAR, so that the result does not depend on the JDK. */
+    private static Optional<byte[]> read(ClassLoader loader, String name) throws IOException {
+        String location = String.valueOf(loader.getResource(name));
+        String base = VERSIONED.matcher(location).replaceFirst("!/");
+        try (InputStream in = base.equals(location) ? loader.getResourceAsStream(name) : openUncached(base)) {
+            return in == null ? Optional.empty() : Optional.of(in.readAllBytes());
+        } catch (FileNotFoundException onlyForSomeJdks) {
+            return Optional.empty();
+        }
+    }
+
+    private static InputStream openUncached(String location) throws IOException {
+        URLConnection connection = URI.create(location).toURL().openConnection();
+        connection.setUseCaches(false);
+        return connection.getInputStream();
     }
 
     /** The classes in the constant pool, except for arrays (JVMS §4.4). */
@@ -81,7 +106,7 @@ final class ClassFiles {
             slot += tag == LONG || tag == DOUBLE ? 2 : 1;
         }
         return classes.stream()
-                .map(slot -> texts[slot])
+                .map(slot -> texts[slot] + ApplicationClasses.SUFFIX)
                 .filter(name -> !name.startsWith("["))
                 .toList();
     }

@@ -1,0 +1,111 @@
+package org.consort.services.release;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.JarURLConnection;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.wiring.BundleWiring;
+
+/**
+ * Tells the classes of an application from the classes of its libraries, which may be in the same JAR. For a class in
+ * {@code com.acme.shop}, the application is everything below {@code com.acme}. For a class in {@code shop.orders}, it
+ * is everything below {@code shop}. Names have the form of resources: {@code com/acme/Shop.class}.
+ */
+final class ApplicationClasses {
+
+    static final String SUFFIX = ".class";
+
+    /** A first part of a package name that is no longer than this is a top-level domain. */
+    private static final int DOMAIN_CHARS = 3;
+
+    private final Class<?> root;
+
+    /** The application's top folder, with a final slash; empty for the unnamed package. */
+    private final String folder;
+
+    ApplicationClasses(Class<?> root) {
+        this.root = root;
+        String name = nameOf(root);
+        int first = name.indexOf('/');
+        int end = first > DOMAIN_CHARS ? first : Math.max(first, name.indexOf('/', first + 1));
+        this.folder = name.substring(0, (name.startsWith("org/consort/") ? name.lastIndexOf('/') : end) + 1);
+    }
+
+    /** For a lambda, the name of the class that contains its code. */
+    static String nameOf(Class<?> type) {
+        return (type.isHidden() ? type.getNestHost() : type).getName().replace('.', '/') + SUFFIX;
+    }
+
+    boolean contains(String name) {
+        return folder.isEmpty() ? !name.contains("/") : name.startsWith(folder);
+    }
+
+    /**
+     * The application's classes in the root's JAR, folder or bundle. Empty for other locations, such as the memory of
+     * the source launcher, which can't be listed.
+     *
+     * @param location the URL of the root's class file
+     */
+    List<String> list(URL location) throws IOException {
+        Collection<String> names = switch (location.getProtocol()) {
+            case "file" -> inFolder(location);
+            case "jar" -> inJar(location);
+            case "bundle", "bundleresource" -> InBundle.list(root);
+            default -> List.of();
+        };
+        return names.stream()
+                .filter(name -> name.endsWith(SUFFIX) && contains(name))
+                .toList();
+    }
+
+    private List<String> inFolder(URL location) throws IOException {
+        try {
+            String up = "../".repeat(nameOf(root).split("/", -1).length);
+            Path top =
+                    Path.of(location.toURI()).resolve(up + folder).normalize().toRealPath();
+            try (Stream<Path> files = folder.isEmpty() ? Files.list(top) : Files.walk(top)) {
+                return files.map(
+                                file -> folder + top.relativize(file).toString().replace(File.separatorChar, '/'))
+                        .toList();
+            }
+        } catch (URISyntaxException e) {
+            throw new IOException("can't list the classes beside " + location, e);
+        }
+    }
+
+    private List<String> inJar(URL location) throws IOException {
+        if (!(location.openConnection() instanceof JarURLConnection connection)) {
+            throw new IOException("can't list the classes beside " + location);
+        }
+        connection.setUseCaches(false);
+        try (JarFile jar = connection.getJarFile()) {
+            // An executable JAR may keep its classes in a folder.
+            String entry = connection.getEntryName();
+            String base = entry.substring(0, entry.length() - nameOf(root).length());
+            return jar.stream()
+                    .map(ZipEntry::getName)
+                    .filter(name -> name.startsWith(base))
+                    .map(name -> name.substring(base.length()))
+                    .toList();
+        }
+    }
+
+    /** A class of its own, because a plain JVM does not have the classes of OSGi. */
+    private static final class InBundle {
+        static Collection<String> list(Class<?> type) {
+            return FrameworkUtil.getBundle(type)
+                    .adapt(BundleWiring.class)
+                    .listResources(
+                            "/", "*" + SUFFIX, BundleWiring.LISTRESOURCES_LOCAL | BundleWiring.LISTRESOURCES_RECURSE);
+        }
+    }
+}

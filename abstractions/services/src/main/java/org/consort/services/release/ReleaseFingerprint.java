@@ -1,0 +1,166 @@
+package org.consort.services.release;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.annotation.Annotation;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.ProtectionDomain;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The default name of an object's release: a hash of its code, a hyphen, and a hash of its parameters.
+ * {@link org.consort.service.ServiceBuilder#release} defines what these include. Any thread except the group's.
+ */
+public final class ReleaseFingerprint {
+
+    private static final int SHOWN_BYTES = 4;
+
+    /** Strings are not parameters, because they are mostly names and paths that differ between nodes. */
+    private static final Set<Class<?>> VALUE_TYPES = Set.of(BigDecimal.class, BigInteger.class, Duration.class);
+
+    /** For each class, a hash of the class files that it depends on; empty if the class is generated. */
+    private static final ClassValue<String> CODE = new ClassValue<>() {
+        @Override
+        protected String computeValue(Class<?> type) {
+            MessageDigest digest = sha256();
+            try {
+                return ClassFiles.visit(type, digest::update) ? HexFormat.of().formatHex(digest.digest()) : "";
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    };
+
+    private final ApplicationClasses application;
+    private final Set<ProtectionDomain> jars = new HashSet<>();
+    private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final StringBuilder code = new StringBuilder();
+    private final StringBuilder parameters = new StringBuilder();
+
+    private ReleaseFingerprint(Class<?> root) {
+        this.application = new ApplicationClasses(root);
+    }
+
+    /**
+     * Computes the fingerprint of a service's object.
+     *
+     * @throws IllegalArgumentException if the code or a field can't be read
+     */
+    public static String of(String service, Object object) {
+        ReleaseFingerprint fingerprint = new ReleaseFingerprint(object.getClass());
+        try {
+            if (CODE.get(object.getClass()).isEmpty()) {
+                throw new IOException(object.getClass().getName() + " is a generated class, such as a proxy");
+            }
+            fingerprint.addObject(object, true);
+        } catch (IOException
+                | UncheckedIOException
+                | ReflectiveOperationException
+                | InaccessibleObjectException
+                | LinkageError e) {
+            throw new IllegalArgumentException(
+                    "service '" + service + "': the release of the object can't be identified (" + e.getMessage()
+                            + "). Name the release with ServiceBuilder.release, or with the service property"
+                            + " consort.service.release",
+                    e);
+        }
+        return hash(fingerprint.code) + "-" + hash(fingerprint.parameters);
+    }
+
+    /** Whether both names are fingerprints of the same code. */
+    public static boolean haveSameCode(String release, String other) {
+        return release.matches("\\p{XDigit}{8}-\\p{XDigit}{8}")
+                && release.regionMatches(0, other, 0, release.indexOf('-') + 1);
+    }
+
+    /** Follows only final fields, because the other fields hold the state. */
+    private void addObject(Object object, boolean withStatics) throws ReflectiveOperationException {
+        if (!visited.add(object)) {
+            return;
+        }
+        for (Class<?> type = object.getClass(); isOwn(type); type = type.getSuperclass()) {
+            if (!jars.contains(type.getProtectionDomain()) && !CODE.get(type).isEmpty()) {
+                jars.add(type.getProtectionDomain());
+                code.append(CODE.get(type));
+            }
+            Field[] fields = type.getDeclaredFields();
+            Arrays.sort(fields, Comparator.comparing(Field::getName));
+            for (Field field : fields) {
+                int modifiers = field.getModifiers();
+                // The compiler's static fields depend on the options of the JVM.
+                boolean isIncluded = !Modifier.isStatic(modifiers) || withStatics && !field.isSynthetic();
+                if (isIncluded && Modifier.isFinal(modifiers) && !Modifier.isTransient(modifiers)) {
+                    field.setAccessible(true);
+                    addValue(field.get(object));
+                }
+            }
+        }
+    }
+
+    private void addValue(@Nullable Object value) throws ReflectiveOperationException {
+        if (value == null) {
+            return;
+        } else if (isParameter(value.getClass())) {
+            parameters
+                    .append(value instanceof Enum<?> constant ? constant.name() : value)
+                    .append(' ');
+        } else if (value instanceof Annotation && value instanceof Proxy) {
+            addElements(value);
+        } else {
+            addObject(value, false);
+        }
+    }
+
+    /** Declarative Services passes the configuration of a component as an annotation. */
+    private void addElements(Object configuration) throws ReflectiveOperationException {
+        Method[] elements = configuration.getClass().getInterfaces()[0].getDeclaredMethods();
+        Arrays.sort(elements, Comparator.comparing(Method::getName));
+        for (Method element : elements) {
+            if (isParameter(element.getReturnType())) {
+                element.setAccessible(true);
+                addValue(element.invoke(configuration));
+            }
+        }
+    }
+
+    private boolean isOwn(Class<?> type) {
+        return !type.isArray() && application.contains(ApplicationClasses.nameOf(type));
+    }
+
+    private static boolean isParameter(Class<?> type) {
+        return MethodType.methodType(type).unwrap().returnType().isPrimitive()
+                || Enum.class.isAssignableFrom(type)
+                || VALUE_TYPES.contains(type);
+    }
+
+    private static String hash(CharSequence text) {
+        byte[] digest = sha256().digest(text.toString().getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(digest, 0, SHOWN_BYTES);
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+}
