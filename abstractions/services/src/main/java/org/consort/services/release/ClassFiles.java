@@ -34,19 +34,20 @@ final class ClassFiles {
 
     private ClassFiles() {}
 
+    /** The URL of a class file; empty if the class is generated. */
+    static Optional<URL> locate(Class<?> type) {
+        return Optional.ofNullable(type.getClassLoader())
+                .map(loader -> loader.getResource(ApplicationClasses.nameOf(type)));
+    }
+
     /**
      * Visits the class, the classes that it refers to directly or indirectly, and the other {@link ApplicationClasses}
      * beside it, which may be injected. The order depends only on the class files.
-     *
-     * @return false if the class has no class file, because it is generated
      */
-    static boolean visit(Class<?> root, Consumer<byte[]> visitor) throws IOException {
+    static void visit(Class<?> root, Consumer<byte[]> visitor) throws IOException {
         ClassLoader loader = root.getClassLoader();
         String rootName = ApplicationClasses.nameOf(root);
-        URL location = loader == null ? null : loader.getResource(rootName);
-        if (location == null) {
-            return false;
-        }
+        URL location = locate(root).orElseThrow(() -> new IOException(root.getName() + " has no class file"));
         ApplicationClasses application = new ApplicationClasses(root);
         Set<String> seen = new HashSet<>(Set.of(rootName));
         for (Deque<String> queue = new ArrayDeque<>(seen); !queue.isEmpty(); ) {
@@ -65,7 +66,6 @@ final class ClassFiles {
                 read(loader, name).ifPresent(visitor);
             }
         }
-        return true;
     }
 
     private static boolean isPlatform(String name) {

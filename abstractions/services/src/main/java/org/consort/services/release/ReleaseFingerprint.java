@@ -22,6 +22,10 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +38,22 @@ public final class ReleaseFingerprint {
     private static final int SHOWN_BYTES = 4;
 
     /** Strings are not parameters, because they are mostly names and paths that differ between nodes. */
-    private static final Set<Class<?>> VALUE_TYPES = Set.of(BigDecimal.class, BigInteger.class, Duration.class);
+    private static final Set<Class<?>> VALUE_TYPES = Set.of(
+            BigDecimal.class,
+            BigInteger.class,
+            Duration.class,
+            OptionalInt.class,
+            OptionalLong.class,
+            OptionalDouble.class);
 
-    /** For each class, a hash of the class files that it depends on; empty if the class is generated. */
+    /** For each class, a hash of the class files that it depends on. */
     private static final ClassValue<String> CODE = new ClassValue<>() {
         @Override
         protected String computeValue(Class<?> type) {
             MessageDigest digest = sha256();
             try {
-                return ClassFiles.visit(type, digest::update) ? HexFormat.of().formatHex(digest.digest()) : "";
+                ClassFiles.visit(type, digest::update);
+                return HexFormat.of().formatHex(digest.digest());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -67,15 +78,9 @@ public final class ReleaseFingerprint {
     public static String of(String service, Object object) {
         ReleaseFingerprint fingerprint = new ReleaseFingerprint(object.getClass());
         try {
-            if (CODE.get(object.getClass()).isEmpty()) {
-                throw new IOException(object.getClass().getName() + " is a generated class, such as a proxy");
-            }
-            fingerprint.addObject(object, true);
-        } catch (IOException
-                | UncheckedIOException
-                | ReflectiveOperationException
-                | InaccessibleObjectException
-                | LinkageError e) {
+            requireClassFile(object.getClass());
+            fingerprint.addObject(object);
+        } catch (UncheckedIOException | ReflectiveOperationException | InaccessibleObjectException | LinkageError e) {
             throw new IllegalArgumentException(
                     "service '" + service + "': the release of the object can't be identified (" + e.getMessage()
                             + "). Name the release with ServiceBuilder.release, or with the service property"
@@ -92,13 +97,18 @@ public final class ReleaseFingerprint {
     }
 
     /** Follows only final fields, because the other fields hold the state. */
-    private void addObject(Object object, boolean withStatics) throws ReflectiveOperationException {
+    private void addObject(Object object) throws ReflectiveOperationException {
         if (!visited.add(object)) {
             return;
         }
-        for (Class<?> type = object.getClass(); isOwn(type); type = type.getSuperclass()) {
-            if (!jars.contains(type.getProtectionDomain()) && !CODE.get(type).isEmpty()) {
-                jars.add(type.getProtectionDomain());
+        Class<?> actual = object.getClass();
+        if (object instanceof Proxy
+                ? Arrays.stream(actual.getInterfaces()).anyMatch(this::isOwn)
+                : isOwn(actual) && !actual.isHidden()) {
+            requireClassFile(actual);
+        }
+        for (Class<?> type = actual; isOwn(type); type = type.getSuperclass()) {
+            if (jars.add(type.getProtectionDomain())) {
                 code.append(CODE.get(type));
             }
             Field[] fields = type.getDeclaredFields();
@@ -106,7 +116,7 @@ public final class ReleaseFingerprint {
             for (Field field : fields) {
                 int modifiers = field.getModifiers();
                 // The compiler's static fields depend on the options of the JVM.
-                boolean isIncluded = !Modifier.isStatic(modifiers) || withStatics && !field.isSynthetic();
+                boolean isIncluded = !Modifier.isStatic(modifiers) || !field.isSynthetic();
                 if (isIncluded && Modifier.isFinal(modifiers) && !Modifier.isTransient(modifiers)) {
                     field.setAccessible(true);
                     addValue(field.get(object));
@@ -117,7 +127,9 @@ public final class ReleaseFingerprint {
 
     private void addValue(@Nullable Object value) throws ReflectiveOperationException {
         if (value == null) {
-            return;
+            parameters.append("null ");
+        } else if (value instanceof Optional<?> optional) {
+            addValue(optional.orElse(null));
         } else if (isParameter(value.getClass())) {
             parameters
                     .append(value instanceof Enum<?> constant ? constant.name() : value)
@@ -125,7 +137,7 @@ public final class ReleaseFingerprint {
         } else if (value instanceof Annotation && value instanceof Proxy) {
             addElements(value);
         } else {
-            addObject(value, false);
+            addObject(value);
         }
     }
 
@@ -138,6 +150,13 @@ public final class ReleaseFingerprint {
                 element.setAccessible(true);
                 addValue(element.invoke(configuration));
             }
+        }
+    }
+
+    /** The fields of a proxy say nothing about the object behind it. */
+    private static void requireClassFile(Class<?> type) throws ClassNotFoundException {
+        if (ClassFiles.locate(type).isEmpty()) {
+            throw new ClassNotFoundException(type.getName() + " is a generated class, such as a proxy");
         }
     }
 

@@ -94,6 +94,9 @@ class ReleaseFingerprintTest {
     @ValueSource(
             strings = {
                 "private final int limit; public Shop(int n) { limit = n; }",
+                "final Integer max, min; public Shop(int n) { max = n == 1 ? 10 : null; min = n == 1 ? null : 10; }",
+                "final java.util.Optional<Integer> limit; public Shop(int n) { limit = java.util.Optional.of(n); }",
+                "static int setting; static class Clerk { static final int LIMIT = setting; } final Clerk clerk; public Shop(int n) { setting = n; clerk = new Clerk(); }",
                 "final java.util.function.IntPredicate rule; public Shop(int n) { rule = quantity -> quantity < n; }",
                 "class Limits { final int most; Limits(int n) { most = n; } } final Limits limits; public Shop(int n) { limits = new Limits(n); }",
                 "@Deprecated(forRemoval = true) class A {} @Deprecated class B {} final Deprecated config; public Shop(int n) { config = (n == 1 ? A.class : B.class).getAnnotation(Deprecated.class); }",
@@ -125,5 +128,17 @@ class ReleaseFingerprintTest {
         Exception refusal = assertThrows(IllegalArgumentException.class, () -> ReleaseFingerprint.of("shop", proxy));
 
         assertTrue(refusal.toString().contains("ServiceBuilder.release"), refusal.toString());
+    }
+
+    @Test
+    void an_object_whose_rule_is_behind_a_proxy_needs_a_release_name() {
+        String members = """
+                public interface Limit {}
+                final Object limit = java.lang.reflect.Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {Limit.class}, (self, method, arguments) -> 1);
+                public Shop(int n) {}
+                """;
+
+        assertThrows(IllegalArgumentException.class, () -> fingerprint(members, 10, 0));
     }
 }
