@@ -40,6 +40,12 @@ final class Departures {
     /** The services whose checkpoints this member may still have to wait for. */
     private final Set<ReplicatedService> awaited = new LinkedHashSet<>();
 
+    /**
+     * Set while a leave has left the view without a majority of the voters. A few more calls may still be committed.
+     * Votes on them would be committed by the recovery, and would tie these calls to the release that has stopped.
+     */
+    private boolean lacksMajority;
+
     private boolean isRequested;
     private boolean isSubmitting;
     private long announcedIndex;
@@ -68,7 +74,9 @@ final class Departures {
 
     /** This member may vote on the calls before the returned index. */
     long voteLimit(ReplicatedService service) {
-        if (announcedIndex == 0 || !service.descriptor().replaysCalls()) {
+        if (lacksMajority) {
+            return 0;
+        } else if (announcedIndex == 0 || !service.descriptor().replaysCalls()) {
             return Long.MAX_VALUE;
         }
         return awaited.contains(service) && !mayLeave.isDone() ? awaitedLimit(service) : 0;
@@ -105,7 +113,17 @@ final class Departures {
     }
 
     void viewChanged() {
-        leaving.keySet().retainAll(machine.present());
+        boolean blocksGroup = leaving.containsValue(true);
+        boolean hasLeft = leaving.keySet().retainAll(machine.present());
+        if (hasLeft && blocksGroup) {
+            // Only the last member to announce its leave knew that these leaves together block the group.
+            leaving.replaceAll((member, announced) -> true);
+        }
+        lacksMajority = (hasLeft || lacksMajority)
+                && !isMajority(machine.context().group().status().voters(), true);
+        if (lacksMajority) {
+            machine.scheduleTick();
+        }
     }
 
     /** Completes when this member may leave. Any thread. */
@@ -122,8 +140,13 @@ final class Departures {
     /** Called every half second. Returns true if it has to be called again. */
     boolean tick() {
         blockedTicks = machine.context().group().state() == Group.State.ACTIVE ? 0 : blockedTicks + 1;
+        if (lacksMajority && isMajority(machine.context().group().status().voters(), true)) {
+            // The voters can change without a new view.
+            lacksMajority = false;
+            machine.services().forEach(service -> service.local().reconcile());
+        }
         check();
-        return isRequested && !mayLeave.isDone();
+        return lacksMajority || isRequested && !mayLeave.isDone();
     }
 
     /** Takes the next step of this member's leave, if it is leaving. */
@@ -138,7 +161,7 @@ final class Departures {
         } else if (isSubmitting) {
             return;
         }
-        boolean blocksGroup = !voters.isEmpty() && 2 * count(voters, false) <= voters.size();
+        boolean blocksGroup = !isMajority(voters, false);
         Boolean announced = leaving.get(machine.self());
         if (announced == null || blocksGroup && !announced) {
             isSubmitting = true;
@@ -171,6 +194,10 @@ final class Departures {
     private boolean isAwaited(ReplicatedService service) {
         return service.state().hasCallsBefore(awaitedLimit(service))
                 && service.checkpoints().isPossible();
+    }
+
+    private boolean isMajority(List<VoterId> voters, boolean withLeaving) {
+        return voters.isEmpty() || 2 * count(voters, withLeaving) > voters.size();
     }
 
     /** Counts the voters in the view, with or without those that are leaving. */

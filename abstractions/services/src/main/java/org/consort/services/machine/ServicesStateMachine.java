@@ -442,7 +442,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         scheduleTick();
     }
 
-    private void scheduleTick() {
+    void scheduleTick() {
         if (!isTickScheduled) {
             isTickScheduled = true;
             context().callAfter(TICK_NANOS, TICK);

@@ -2,6 +2,7 @@ package org.consort.services.machine;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.consort.Group;
 import org.consort.Group.Condition.Kind;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.VoterId;
 import org.consort.service.Services;
 import org.consort.spi.model.MemoryBudget;
 import org.consort.spi.model.Model;
@@ -35,6 +37,9 @@ final class Cluster extends ModelCluster<Cluster.Node> {
 
     /** The share of the budget that all members have for the services. */
     long stateLimitBytes = MemoryBudget.NOMINAL.stateLimitBytes();
+
+    /** The voters that the group reports; empty for a group in memory. The cluster orders entries without them. */
+    List<VoterId> voters = List.of();
 
     private final MemoryBudget budget = new MemoryBudget() {
         @Override
@@ -140,6 +145,33 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         @Override
         public MemoryBudget memory() {
             return budget;
+        }
+
+        @Override
+        public Group group() {
+            Group group = super.group();
+            return voters.isEmpty()
+                    ? group
+                    : (Group) Proxy.newProxyInstance(
+                            Group.class.getClassLoader(),
+                            new Class<?>[] {Group.class},
+                            (self, method, arguments) -> method.getName().equals("status")
+                                    ? withVoters(group.status())
+                                    : method.invoke(group, arguments));
+        }
+
+        private Group.Status withVoters(Group.Status status) {
+            return new Group.Status(
+                    status.state(),
+                    status.view(),
+                    status.leader(),
+                    voters,
+                    status.versions(),
+                    status.conditions(),
+                    status.hasLastCopy(),
+                    status.rescueFiles(),
+                    status.suspicionTimeout(),
+                    status.threadSilence());
         }
 
         Services services() {

@@ -14,6 +14,7 @@ import org.consort.Group.Condition.Kind;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Registration;
+import org.consort.VoterId;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.services.machine.Inventory.Warehouse;
@@ -110,6 +111,55 @@ class ReleasesTest extends InventoryFixture {
         cluster.settled(cluster.nodes.get(0).machine.prepareToLeave());
 
         assertTrue(cluster.settled(proxy(1).reserve(10)));
+    }
+
+    /** The last voter that leaves may still help to commit the entries just after the view without it. */
+    private CompletableFuture<Boolean> orderAfterTheMajorityHasLeft() {
+        cluster.voters =
+                cluster.nodes.stream().map(node -> VoterId.of(node.member)).toList();
+        startAll();
+        reserve(1, 10);
+        cluster.leave(0);
+        cluster.leave(0);
+        CompletableFuture<Boolean> order = proxy(0).reserve(1);
+        cluster.settle();
+        return order;
+    }
+
+    @Test
+    void the_next_release_starts_after_the_voters_were_stopped_in_turn_under_load() {
+        orderAfterTheMajorityHasLeft();
+
+        cluster.restart();
+        cluster.voters = List.of(VoterId.of(cluster.nodes.get(0).member));
+        start(0, stricter);
+        cluster.tick(1);
+
+        assertReserved(11);
+    }
+
+    @Test
+    void a_replica_votes_again_when_its_view_has_a_majority_of_the_voters() {
+        CompletableFuture<Boolean> order = orderAfterTheMajorityHasLeft();
+        cluster.tick(3);
+        assertFalse(order.isDone());
+
+        cluster.voters = List.of(VoterId.of(cluster.nodes.get(0).member));
+        cluster.tick(1);
+
+        assertTrue(cluster.settled(order));
+    }
+
+    @Test
+    void calls_pause_until_both_leaving_voters_are_gone_even_if_the_second_one_leaves_first() {
+        cluster.voters =
+                cluster.nodes.stream().map(node -> VoterId.of(node.member)).toList();
+        startAll();
+        cluster.settled(cluster.nodes.get(0).machine.prepareToLeave());
+
+        cluster.leave(1);
+
+        assertInstanceOf(NotExecutedException.class, cluster.failure(proxy(1).reserve(10)));
     }
 
     @Test
