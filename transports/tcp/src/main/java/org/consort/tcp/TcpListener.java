@@ -70,9 +70,13 @@ final class TcpListener {
             // A member needs some milliseconds. If this refused new connections, silent ones could keep it out.
             Channel oldest = pendingHandshakes.iterator().next();
             pendingHandshakes.remove(oldest);
-            context.counters().overLimit.increment();
-            context.clientWarnings().warn("connection closed: too many handshakes in progress", oldest.remoteAddress());
-            oldest.close();
+            // Netty reports a close later, so this handshake may already have timed out, and been counted.
+            if (oldest.isActive()) {
+                context.counters().overLimit.increment();
+                context.clientWarnings()
+                        .warn("connection closed: too many handshakes in progress", oldest.remoteAddress());
+                oldest.close();
+            }
         }
         pendingHandshakes.add(child);
         ReceiveBuffer buffer = new ReceiveBuffer(context);
