@@ -78,6 +78,39 @@ paths:
                     type: array
                     items: { $ref: "#/components/schemas/Member" }
         default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/security:
+    parameters:
+      - $ref: "#/components/parameters/group"
+    get:
+      operationId: getSecurity
+      summary: Get the security level and the secret of each link of this node
+      responses:
+        "200":
+          description: This node's security configuration, and its links that are up
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [level, minimum, protected, secrets, links]
+                additionalProperties: false
+                properties:
+                  level: { $ref: "#/components/schemas/SecurityLevel" }
+                  minimum: { $ref: "#/components/schemas/SecurityLevel", description: "The weakest level that this node accepts" }
+                  protected: { type: boolean, description: "False while this node or one of its peers accepts the level none" }
+                  secrets: { type: array, items: { type: string }, description: "The names of the secrets. The node dials with the first secret" }
+                  links:
+                    type: array
+                    items:
+                      type: object
+                      required: [peer, direction, transport, level, secret]
+                      additionalProperties: false
+                      properties:
+                        peer: { type: string }
+                        direction: { enum: [in, out] }
+                        transport: { type: string }
+                        level: { $ref: "#/components/schemas/SecurityLevel" }
+                        secret: { type: string, description: "The name of the secret; empty at the level none" }
+        default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/stack:
     parameters:
       - $ref: "#/components/parameters/group"
@@ -86,7 +119,7 @@ paths:
       summary: Get the stack
       responses:
         "200":
-          description: The protocol, transport and security level of this node's current epoch
+          description: The protocol and transport of this node's current epoch
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Stack" }
@@ -1296,7 +1329,7 @@ paths:
   /v1/modules:
     get:
       operationId: listModules
-      summary: List the protocols, transports and security levels that this node supports
+      summary: List the protocols and transports that this node supports
       responses:
         "200":
           description: The names to use in a stack change
@@ -1304,12 +1337,11 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [protocols, transports, security]
+                required: [protocols, transports]
                 additionalProperties: false
                 properties:
                   protocols: { type: array, items: { type: string } }
                   transports: { type: array, items: { type: string } }
-                  security: { type: array, items: { type: string } }
                   modules: { type: array, items: { $ref: "#/components/schemas/Texts" }, description: "The kind, type, bundle and version of each" }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/statistics:
@@ -1509,7 +1541,7 @@ components:
   schemas:
     Group:
       type: object
-      required: [name, state, why, healthy, failureTolerance, conditions, rescueFiles, self, incarnation, epoch, stack]
+      required: [name, state, why, healthy, failureTolerance, conditions, rescueFiles, self, incarnation, epoch, stack, security]
       additionalProperties: false
       properties:
         name: { type: string }
@@ -1523,7 +1555,10 @@ components:
         incarnation: { $ref: "#/components/schemas/Hex" }
         epoch: { type: integer, description: "Increases with each stack change" }
         stack: { $ref: "#/components/schemas/Stack" }
+        security: { $ref: "#/components/schemas/SecurityLevel" }
         view: { $ref: "#/components/schemas/View" }
+    SecurityLevel:
+      enum: [none, authenticated, encrypted]
     State:
       enum: [JOINING, ACTIVE, BLOCKED, LEFT]
     AgreementKind:
@@ -1633,12 +1668,11 @@ components:
       additionalProperties: { type: string }
     Stack:
       type: object
-      required: [protocol, transport, security, settings]
+      required: [protocol, transport, settings]
       additionalProperties: false
       properties:
         protocol: { type: string }
         transport: { type: string }
-        security: { type: string }
         settings: { $ref: "#/components/schemas/Texts" }
     Versions:
       type: object
@@ -1679,7 +1713,6 @@ components:
       properties:
         protocol: { type: string, description: "For example ring or quorum" }
         transport: { type: string, description: "Defaults to the current transport" }
-        security: { type: string, description: "Defaults to the current security level" }
         settings: { $ref: "#/components/schemas/Texts", description: "The protocol's settings. Omitted settings return to their defaults" }
     Receipt:
       type: object

@@ -32,11 +32,6 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
-      <artifactId>consort-certificates</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
       <artifactId>consort-processes</artifactId>
       <scope>test</scope>
     </dependency>

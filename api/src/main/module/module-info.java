@@ -1,5 +1,4 @@
 module org.consort.api {
-    requires java.naming;
     requires static org.jspecify;
 
     exports org.consort;

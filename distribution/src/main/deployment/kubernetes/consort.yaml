@@ -21,8 +21,7 @@ data:
     seeds = dns:consort:7800
     # More than half of 'replicas'. This many nodes have to find each other before they found the group.
     found.quorum = 2
-    # With the name of the secret, so that a second one can be added: docs/operations/security-levels.md.
-    security = encrypted:k1
+    security = encrypted
     security.secrets = ${env:CONSORT_HOME}/secrets/group
   org.consort.http.cfg: |
     # All addresses, because 'kubectl port-forward' connects to the pod's loopback address.

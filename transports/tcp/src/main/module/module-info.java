@@ -1,4 +1,5 @@
 module org.consort.tcp {
+    requires java.naming;
     requires org.consort.api;
     requires org.consort.links;
     requires org.slf4j;

@@ -92,13 +92,20 @@ public interface Group extends Messenger {
             MODEL_DEGRADED,
             /** This node is configured with another policy than the group has. */
             POLICY_DIFFERS,
+            /**
+             * A change of this node's secrets has not taken effect, because the file is invalid or a peer denies the
+             * first secret. The links keep their previous secret.
+             */
+            SECRETS_NOT_APPLIED,
             /** A voter is not in the view. */
             VOTER_MISSING,
             /**
              * The state takes at least 90 % of the memory budget, or a model is close to its own limit. The message
              * names the node or the model.
              */
-            STORE_NEARLY_FULL;
+            STORE_NEARLY_FULL,
+            /** {@code security.transition} is set, so this node accepts links below its security level. */
+            SECURITY_TRANSITION;
 
             /** Whether a model may raise this kind. Only the host raises the other kinds. */
             public boolean isRaisedByModels() {
@@ -433,6 +440,9 @@ public interface Group extends Messenger {
      * have code run here.
      */
     boolean isOperator(String member);
+
+    /** This node's security level, and the level and secret that each of its links uses now. Does not block. */
+    SecurityStatus security();
 
     /**
      * Makes a graceful {@link #leave} wait until the registration is closed, but no longer than {@code leave.grace.ms}.

@@ -12,6 +12,9 @@ import org.osgi.annotation.versioning.ProviderType;
  * other side's {@link Accepted#confirmation}. The dialled side reveals nothing about the group, in particular no
  * member's name, before it has checked the proof. The dialling side ignores a response until it has checked the
  * confirmation.
+ *
+ * <p>The tokens of a link without protection are empty. If the challenge is empty, the transport does not send it: it
+ * checks an empty proof, and responds at once. The dialling side checks the confirmation in either case.
  */
 @ProviderType
 public interface LinkAuthenticator {
@@ -26,7 +29,7 @@ public interface LinkAuthenticator {
      * Starts an exchange on the dialled side.
      *
      * @param opening the dialling side's first token
-     * @throws Denied if the token is invalid, or has another security level
+     * @throws Denied if the token is invalid, or the two sides accept no common security level
      */
     Accepted accept(byte[] opening) throws Denied;
 
@@ -64,7 +67,7 @@ public interface LinkAuthenticator {
     @ProviderType
     interface Accepted {
 
-        /** The challenge for the dialling side. */
+        /** The challenge for the dialling side; empty if the link needs no proof. */
         byte[] challenge();
 
         /**

@@ -106,8 +106,7 @@ class TransportMigrationTest {
             talker.start();
         }
         for (int i = 0; i < SWITCHES; i++) {
-            ProtocolStack to =
-                    ProtocolStack.of("ring").over(i % 2 == 0 ? "fast" : "tcp").secured("none");
+            ProtocolStack to = ProtocolStack.of("ring").over(i % 2 == 0 ? "fast" : "tcp");
             Outcome<StackChangeResult> outcome =
                     Outcome.of(groups.get(i % 3).changeStack(to)).get(30, TimeUnit.SECONDS);
             assertInstanceOf(Outcome.Done.class, outcome, outcome.toString());
@@ -168,7 +167,7 @@ class TransportMigrationTest {
     void a_transport_that_was_left_can_be_closed_and_a_joiner_that_knows_only_the_old_one_gets_in() throws Exception {
         List<Group> groups = three();
         String seed = groups.get(0).view().member("a").orElseThrow().addresses().get("tcp");
-        ProtocolStack to = ProtocolStack.of("ring").over("fast").secured("none");
+        ProtocolStack to = ProtocolStack.of("ring").over("fast");
         assertInstanceOf(
                 Outcome.Done.class, Outcome.of(groups.get(1).changeStack(to)).get(30, TimeUnit.SECONDS));
         Group d = start("d", seed);

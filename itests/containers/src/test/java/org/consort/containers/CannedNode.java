@@ -41,8 +41,7 @@ final class CannedNode implements AutoCloseable {
                 exchange -> answer(
                         exchange,
                         200,
-                        "{\"protocols\": [\"quorum\", \"ring\"], \"transports\": [\"aeron\", \"tcp\"],"
-                                + " \"security\": [\"none\", \"authenticated\", \"encrypted\"]}"));
+                        "{\"protocols\": [\"quorum\", \"ring\"], \"transports\": [\"aeron\", \"tcp\"]}"));
         // The stream ends after each pulse, and the browser opens it again.
         server.createContext(
                 "/" + PULSE,
@@ -64,8 +63,8 @@ final class CannedNode implements AutoCloseable {
         ObjectNode pulse = read("""
                 {"before": [], "events": [], "rates": {"time": %d, "entries": 1200, "bytes": 90000, "read": {}, "delivery": {}},
                  "group": {"name": "main", "state": "ACTIVE", "why": "", "self": "%s", "epoch": 1, "models": ["control"], "members": [],
-                  "healthy": true, "failureTolerance": 1,
-                           "stack": {"protocol": "%s", "transport": "tcp", "security": "encrypted", "settings": {}}}}
+                  "security": "encrypted", "healthy": true, "failureTolerance": 1,
+                           "stack": {"protocol": "%s", "transport": "tcp", "settings": {}}}}
                 """, System.currentTimeMillis(), names.get(0), protocol);
         String first = protocol.equals("ring") ? "sequencer" : "leader";
         for (int i = 0; i < names.size(); i++) {

@@ -36,6 +36,7 @@ class CommandsTest {
         1 group view tset -> closest match: 'test'
         2 group veiw -> closest match: view usage: group list
         0 group members -> 0 a .* true
+        0 group links -> none none false
         0 group events -> view 1
         0 group statistics -> quorum.* over tcp
         0 group settings -> protocol quorum

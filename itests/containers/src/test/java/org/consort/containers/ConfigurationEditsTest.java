@@ -128,9 +128,12 @@ class ConfigurationEditsTest extends ContainerFixture {
         edited = homes;
         Path secrets = write(folder.resolve("secrets"), "k1 = " + "0123456789abcdef".repeat(2));
         edit(GROUP, "security = encrypted\nsecurity.secrets = " + secrets);
-        awaitStack("ring over tcp, encrypted:k1");
+        for (TestHome home : homes) {
+            running.get(home).awaitService("org.consort.Group", "(consort.security=encrypted)");
+        }
+        awaitStack("ring over tcp");
         running.get(a).shell("consort:stack set quorum storage=durable");
-        awaitStack("quorum{storage=durable} over tcp, encrypted:k1");
+        awaitStack("quorum{storage=durable} over tcp");
 
         write(file(b, FAST), "name = fast\nport = " + TestHome.freePort());
         edited = List.of(b);
@@ -138,14 +141,34 @@ class ConfigurationEditsTest extends ContainerFixture {
         write(file(a, FAST), "name = fast\nport = " + TestHome.freePort());
         running.get(a).awaitService("org.consort.spi.transport.Transport", "(consort.transport.name=fast)");
         edit(GROUP, "transport = fast");
-        awaitStack("quorum{storage=durable} over fast, encrypted:k1");
+        awaitStack("quorum{storage=durable} over fast");
 
         for (TestHome home : homes) {
             running.get(home).close();
         }
         start(a);
         start(b);
-        awaitStack("quorum{storage=durable} over fast, encrypted:k1");
+        awaitStack("quorum{storage=durable} over fast");
+    }
+
+    @Test
+    void a_stronger_security_level_applies_despite_an_invalid_line_and_outlasts_a_missing_line() throws Exception {
+        form("a");
+        TestHome home = homes.get(0);
+        EmbeddedContainer node = running.get(home);
+        Path secrets = write(folder.resolve("secrets"), "k1 = " + "0123456789abcdef".repeat(2));
+        String security = "security = encrypted\nsecurity.secrets = " + secrets;
+
+        String unprotected = append(home, GROUP, security + "\nprotocl = quorum");
+        node.awaitOutput(STATUS, "closest match: 'protocol'");
+        node.awaitService("org.consort.Group", "(consort.security=encrypted)");
+
+        write(file(home, GROUP), unprotected);
+        node.awaitOutput(STATUS, "the setting 'security' is missing");
+        node.awaitOutput("consort:group links --json", "\"minimum\":\"encrypted\"");
+
+        append(home, GROUP, security);
+        awaitHealthy();
     }
 
     @Test

@@ -158,20 +158,17 @@ class ConsolePageTest {
     }
 
     @Test
-    void removing_protection_names_what_is_lost_and_a_refusal_disarms_the_button() throws Exception {
+    void a_refusal_disarms_the_button() throws Exception {
         open(CannedNode.pulse("ring", THREE));
-        browser.click("#stack label", "none");
-        browser.click("#stack button", "Switch to ring over tcp, unprotected");
-        browser.await("dialog h2", "Remove the protection of main?");
-        browser.await("dialog", "Anyone who can reach a member's port will be able to read and change all messages");
-        assertEquals("Cancel", browser.ask("return document.activeElement.textContent"));
+        browser.click("#stack label", "quorum");
+        browser.click("#stack button", "Switch to quorum over tcp");
 
         node.refuse(409, "nothing was changed: c can't");
-        browser.click("dialog button", "Remove the protection");
+        browser.click("dialog button", "Switch");
         browser.await("dialog", "Nothing was changed: c can't.");
         browser.press(Keys.ENTER);
         assertEquals(true, browser.ask(IS_DISARMED), "still armed");
-        browser.await("#stack label:has([name=security]:checked)", "encrypted");
+        browser.await("#stack label:has([name=protocol]:checked)", "ring");
     }
 
     @Test
@@ -238,11 +235,6 @@ class ConsolePageTest {
         browser.await("dialog", "Nothing was changed");
         assertLegible(browser, "refusal-" + count);
         browser.press(Keys.ENTER);
-        browser.click("#stack label", "none");
-        browser.click("#stack button", "Switch to");
-        browser.await("dialog h2", "Remove the protection");
-        assertLegible(browser, "unprotect-" + count);
-        browser.click("dialog button", "Cancel");
     }
 
     /** The names of pods differ only at the end. */

@@ -133,7 +133,7 @@ class ConsortScriptTest {
 
         assertEquals("k7 = 0123456789012345678901234567890123\n", Files.readString(secrets));
         assertTrue(
-                Files.readString(home.resolve("etc/org.consort.group-main.cfg")).contains("security = encrypted:k7"));
+                Files.readString(home.resolve("etc/org.consort.group-main.cfg")).contains("\nsecurity = encrypted\n"));
     }
 
     /** It was once taken for a new folder, and deleted with all that was in it. */

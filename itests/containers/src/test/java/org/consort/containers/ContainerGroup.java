@@ -82,7 +82,7 @@ final class ContainerGroup implements AutoCloseable {
     }
 
     /**
-     * Has a member propose {@code PROTOCOL TRANSPORT [LEVEL]}, and propose it again while an earlier change is still in
+     * Has a member propose {@code PROTOCOL TRANSPORT}, and propose it again while an earlier change is still in
      * progress at any member.
      */
     void change(int number, String stack) throws Exception {

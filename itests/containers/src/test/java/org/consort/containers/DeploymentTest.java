@@ -74,7 +74,7 @@ class DeploymentTest {
             get(metrics, "Authorization", "Bearer " + TOKEN)
                     .expect(200)
                     .prints("consort_group_members{group=\"main\"} 2.0")
-                    .prints("security=\"encrypted:k1\"");
+                    .prints("security=\"encrypted\"");
             assertEquals(0, healthCheck(home(0)), log(0));
             pods.get(0).stop();
         }

@@ -89,7 +89,7 @@ class EtcdTest {
         assertEquals(401, statusWithoutToken("etcd/row?key=greeting"));
         assertEquals(401, statusWithoutToken("etcd.auth/rows"));
         assertFalse(Files.readString(home("a").resolve("log/consort.log")).contains("guarantees less"));
-        at("a", "stack", "set", "quorum", "storage=durable", "--security", "authenticated")
+        at("a", "stack", "set", "quorum", "storage=durable", "window.bytes=2097152")
                 .expect(0);
         run("etcdctl", "--user=root:secret", "get", "greeting").expect(0).prints("hello");
     }

@@ -255,8 +255,6 @@ class HttpTest extends ContainerFixture {
                 status(new Curl(
                         "POST", server + GROUPS + "/locks", "{\"scopes\": [{\"table\": \"scheduler.jobs\"}]}")));
         objectsNeedAToken(server + GROUPS);
-        String open = "{\"protocol\": \"ring\", \"security\": \"encrypted\"}";
-        assertEquals(401, status(new Curl("PUT", server + GROUPS + "/stack", open)));
         String plain = "{\"protocol\": \"ring\", \"transport\": \"plain\"}";
         assertEquals(401, status(new Curl("PUT", server + GROUPS + "/stack", plain)));
         invalidFilesDoNotCloseTheGroup(homes.get(1));

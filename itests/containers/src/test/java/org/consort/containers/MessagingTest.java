@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Direct messages and collective operations with real threads and sockets, while the group moves through transports and
- * security levels.
+ * Direct messages and collective operations with real threads and sockets, while an encrypted group moves between
+ * transports.
  */
 @Tag("full")
 class MessagingTest {
@@ -59,7 +59,7 @@ class MessagingTest {
 
     @Test
     @Tag("soak")
-    void nothing_is_lost_or_reordered_on_any_transport_or_security_level() throws Exception {
+    void nothing_is_lost_or_reordered_on_any_encrypted_transport() throws Exception {
         List<Group> groups = start();
         List<Future<?>> workers = new ArrayList<>();
         for (Group group : groups) {
@@ -70,15 +70,11 @@ class MessagingTest {
             }
             workers.add(threads.submit(() -> reduce(group)));
         }
-        for (String path :
-                List.of("tcp encrypted", "aeron encrypted", "aeron authenticated", "aeron none", "tcp authenticated")) {
-            String[] words = path.split(" ");
-            groups.get(0)
-                    .changeStack(ProtocolStack.of("ring").over(words[0]).secured(words[1]))
-                    .get();
+        for (String transport : List.of("aeron", "tcp", "aeron", "tcp")) {
+            groups.get(0).changeStack(ProtocolStack.of("ring").over(transport)).get();
             long before = rounds.get();
             Await.until(
-                    "progress over " + path,
+                    "progress over " + transport,
                     () -> rounds.get() > before + 10 || workers.stream().anyMatch(Future::isDone));
         }
         isDone = true;
@@ -91,6 +87,7 @@ class MessagingTest {
         Path secrets = Files.writeString(folder.resolve("secrets"), "test = known to all members of this test");
         Files.setPosixFilePermissions(secrets, PosixFilePermissions.fromString("rw-------"));
         GroupSettings settings = GroupSettings.named("messaging")
+                .with("security", "encrypted")
                 .with("security.secrets", secrets.toString())
                 .with("suspicion.timeout.ms", "20000");
         List<Group> groups = new ArrayList<>();

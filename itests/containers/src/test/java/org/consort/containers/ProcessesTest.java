@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.http.HttpClient;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -127,29 +125,6 @@ class ProcessesTest extends ContainerFixture {
 
         Await.until("the refusal", () -> home.run("status").output().contains("runs no jobs here"), home::log);
         home.run("status").expect(2).prints("set 'unprotected = true'");
-    }
-
-    @Test
-    void protection_is_not_removed_without_a_token() throws Exception {
-        homes = TestHome.create(folder, "a");
-        TestHome home = homes.get(0);
-        int port = TestHome.freePort();
-        home.configure("org.consort.http", "port = " + port);
-        home.run("start", "--wait", "60").expect(0);
-
-        for (String level : List.of("none", "authenticated")) {
-            Curl change = new Curl(
-                    "PUT",
-                    "http://127.0.0.1:" + port + "/v1/groups/main/stack",
-                    "{\"protocol\": \"ring\", \"security\": \"" + level + "\"}");
-            assertEquals(
-                    401,
-                    HttpClient.newHttpClient()
-                            .send(change.request(), BodyHandlers.discarding())
-                            .statusCode());
-        }
-
-        home.run("shell", "stack show").expect(0).prints("encrypted");
     }
 
     @ParameterizedTest

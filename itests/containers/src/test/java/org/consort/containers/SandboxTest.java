@@ -41,7 +41,7 @@ class SandboxTest {
                 .prints("http://127.0.0.1:");
         sandbox().expect(0).prints("is already running");
 
-        at("a", "group", "members").expect(0).prints("tcp+encrypted:k1=127.0.0.1:");
+        at("a", "group", "links").expect(0).prints("encrypted").prints("k1");
         at("a", "submit", "main", "two chairs", "--id", "x1", "--json")
                 .expect(0)
                 .prints("\"outcome\":\"acked\"");

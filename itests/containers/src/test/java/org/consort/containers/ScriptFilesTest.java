@@ -91,7 +91,7 @@ class ScriptFilesTest {
         Files.writeString(folder.resolve("s"), "\ufeffk1 = " + "x".repeat(32) + "\r\n\r\nk2 = " + "y".repeat(32));
         shell("consort create --home h --secrets s --seeds 'a:1, [::1]:2,fast@dns:b:3,file:/s'")
                 .expect(0);
-        shell("cat h/etc/org.consort.group-main.cfg").prints("encrypted:k1");
+        shell("cat h/etc/org.consort.group-main.cfg").prints("\nsecurity = encrypted\n");
     }
 
     @Test

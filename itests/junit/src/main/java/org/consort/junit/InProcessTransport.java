@@ -46,7 +46,9 @@ final class InProcessTransport implements Transport, TransportFactory {
 
     @Override
     public Channel open(ChannelRequest request, ChannelHandler handler) {
-        if (request.authenticator().isPresent()) {
+        if (request.authenticator()
+                .filter(guard -> guard.dial().opening().length > 0)
+                .isPresent()) {
             throw new IllegalStateException("ConsortExtension has no security levels: remove the setting 'security'");
         }
         InProcessChannel channel = new InProcessChannel(network, this, request, handler);

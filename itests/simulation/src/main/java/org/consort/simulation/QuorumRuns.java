@@ -1,5 +1,9 @@
 package org.consort.simulation;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,10 +55,8 @@ public enum QuorumRuns implements Runs {
     PROTOCOLS(Levels.PROTOCOLS, QuorumRuns::changingProtocols),
     /** The same with two transports, between which the group moves back and forth. */
     TRANSPORTS(Levels.TRANSPORTS, seed -> TransportMigrationSchedules.in(changingProtocols(seed))),
-    /** The same with sealed links, whose security level and secret change. */
-    GUARDED(
-            Levels.GUARDED,
-            seed -> SecurityChangeSchedules.in(TransportMigrationSchedules.in(changingProtocols(seed)))),
+    /** The same with encrypted links. */
+    GUARDED(Levels.GUARDED, seed -> TransportMigrationSchedules.in(changingProtocols(seed))),
     /** Whole nodes with logs on disk, killed all together, with disks that fail. */
     DURABLE(Levels.DURABLE, DurableSchedules::of),
     /** The same with disks that are slow or hang, and crashes during changes of the stack. */
@@ -124,7 +126,7 @@ public enum QuorumRuns implements Runs {
         static final SimulationLevel TRANSPORTS =
                 new SimulationLevel.Whole(BOTH.withExtraTransport(TransportMigrationSchedules.OTHER));
         static final SimulationLevel GUARDED = new SimulationLevel.Whole(
-                BOTH.withExtraTransport(TransportMigrationSchedules.OTHER).with(SecurityChangeSchedules.settings()));
+                BOTH.withExtraTransport(TransportMigrationSchedules.OTHER).with(encrypted()));
 
         /** Whole nodes that begin on the quorum protocol, and may continue on the ring. */
         static final SimulationLevel FORCED = new SimulationLevel.Whole(plan(
@@ -262,5 +264,17 @@ public enum QuorumRuns implements Runs {
 
     private static boolean isOnQuorum(SurvivalPolicy.Left member) {
         return member.statistics().containsKey("quorum.voters");
+    }
+
+    private static Map<String, String> encrypted() {
+        try {
+            // Readable by its owner only, as a file of secrets has to be.
+            Path secrets = Files.createTempFile("consort-secrets", ".txt");
+            secrets.toFile().deleteOnExit();
+            Files.writeString(secrets, "one = " + "1".repeat(40));
+            return Map.of("security", "encrypted", "security.secrets", secrets.toString());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

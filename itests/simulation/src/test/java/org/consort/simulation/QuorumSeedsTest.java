@@ -100,7 +100,7 @@ class QuorumSeedsTest {
     }
 
     @Test
-    void groups_go_from_level_to_level_and_from_secret_to_secret() {
+    void encrypted_groups_change_their_protocol_and_transport() {
         Seeds.fixed(100).forEach(QuorumRuns.GUARDED::pass);
         Seeds.fresh("quorum GUARDED", 30).forEach(QuorumRuns.GUARDED::pass);
     }

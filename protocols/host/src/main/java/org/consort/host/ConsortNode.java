@@ -155,9 +155,9 @@ public final class ConsortNode implements Node {
         StackValidator.checkStorage(protocol, protocolSettings(group), environment, checked);
         GroupCounters counters = new GroupCounters();
         GroupSecurity security =
-                GroupSecurity.read(group.name(), name(), checked.security(), () -> counters.add(Count.FRAMES_FORGED));
+                GroupSecurity.read(group.name(), checked.security(), () -> counters.add(Count.FRAMES_FORGED));
         Transport transport = modules.transport(group.transport());
-        security.refusal(security.configured(group.transport()), transport).ifPresent(why -> {
+        security.refusal(group.transport(), transport).ifPresent(why -> {
             throw new IllegalArgumentException("group " + group.name() + ": " + why);
         });
         return new Request(group, checked, models, new Protection(counters, security));
@@ -213,9 +213,7 @@ public final class ConsortNode implements Node {
                 environment.executor(group, "storage"));
         GroupSettings asked = request.group();
         ProtocolStack stack = new ProtocolStack(
-                asked.protocol(),
-                request.protection().security().configured(asked.transport()),
-                protocolSettings(asked).values());
+                asked.protocol(), asked.transport(), protocolSettings(asked).values());
         MemberId self = HostedGroup.nextIdentity(name(), 0, environment);
         return new GroupContext(
                 new GroupStatus(
@@ -313,6 +311,17 @@ public final class ConsortNode implements Node {
      * @param leaveGrace the setting {@code leave.grace.ms}
      */
     public record GroupRuntime(Environment environment, Executor callbacks, Duration leaveGrace) {}
+
+    /**
+     * Applies the security settings to a running member, if they are a step of a transition to a stronger level, or
+     * only name another file of secrets. Ignores all other settings.
+     *
+     * @return false if nothing was changed, because the node has to rejoin with these security settings
+     * @throws IllegalArgumentException if the settings or the file of secrets are invalid
+     */
+    public static boolean tightenSecurity(Group group, GroupSettings next) {
+        return ((HostedGroup) group).tightenSecurity(next);
+    }
 
     /** The runtime of a group that runs in this host. */
     public static GroupRuntime runtime(Group group) {

@@ -21,6 +21,7 @@ import org.consort.Force;
 import org.consort.Group;
 import org.consort.Group.State;
 import org.consort.GroupListener;
+import org.consort.GroupSettings;
 import org.consort.MemberId;
 import org.consort.Message;
 import org.consort.Messenger;
@@ -29,6 +30,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.Registration;
+import org.consort.SecurityStatus;
 import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.View;
@@ -40,7 +42,7 @@ import org.consort.host.base.network.CrossThreadHandler;
 import org.consort.host.base.network.TransportAddress;
 import org.consort.host.base.runtime.Callbacks;
 import org.consort.host.base.runtime.Environment;
-import org.consort.host.base.security.SecurityLevel;
+import org.consort.host.base.security.SecuritySettings;
 import org.consort.host.base.wire.Entries;
 import org.consort.host.change.update.BundleUpdates;
 import org.consort.host.direct.DirectMessages;
@@ -83,6 +85,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     private final GroupModels models;
     private final RejoinBackoff ejections;
     private final BundleUpdates updates;
+    private final SecurityRefresher securityRefresher;
 
     private final Consumer<HostedGroup> whenLeft;
 
@@ -116,6 +119,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         this.rescue = new StateRescue(groupContext);
         this.retained = new RetainedState(groupContext, rescue::saveRetained);
         this.whenLeft = whenLeft;
+        this.securityRefresher = new SecurityRefresher(name(), groupContext.security(), groupContext.environment());
         this.hangs = new HangDetector(name(), groupContext.settings().timing().suspicionNanos());
         this.ejections = groupContext.settings().rejoinBackoff();
         this.left = callbacks().future();
@@ -141,6 +145,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     /** Starts the first member. */
     void begin() {
         rescue.list();
+        securityRefresher.start();
         groupContext
                 .modules()
                 .protocol(groupContext.requestedSettings().protocol())
@@ -188,11 +193,8 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
                     groupContext.channelRequest(self()),
                     new CrossThreadHandler(new MemberChannelHandler(groupContext, this, own, learned)));
         } catch (RuntimeException e) {
-            if (!groupContext
-                    .modules()
-                    .openTransports(SecurityLevel.security(on))
-                    .containsKey(on)) {
-                status.setTransport(groupContext.path());
+            if (!groupContext.modules().openTransports().containsKey(on)) {
+                status.setTransport(groupContext.requestedSettings().transport());
             }
             // Most often, the channel of the previous incarnation is not quite closed yet.
             status.state(State.JOINING, "the transport can't open a channel: " + e.getMessage() + "; trying again");
@@ -283,6 +285,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
             saved = retained.suspend(rescue::takeSpooled);
         }
         retained.discard();
+        securityRefresher.close();
         groupContext.memory().close();
         whenLeft.accept(this);
         saved.thenRun(() -> closeFiles(why));
@@ -316,6 +319,14 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     void seeds(List<String> changed) {
         seeds = List.copyOf(changed);
         local().ifPresent(of -> of.context().execute(() -> of.changeSeeds(seeds)));
+    }
+
+    /** See {@link ConsortNode#tightenSecurity}. */
+    boolean tightenSecurity(GroupSettings next) {
+        boolean isApplied =
+                groupContext.security().tighten(SecuritySettings.of(new Settings("group " + name(), next.settings())));
+        securityRefresher.start();
+        return isApplied;
     }
 
     /** See {@link ConsortNode#hasLastCopy}. */
@@ -573,6 +584,11 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         all.put("last.copy", String.valueOf(now.hasLastCopy()));
         all.put("failure.tolerance", String.valueOf(now.failureTolerance()));
         return all;
+    }
+
+    @Override
+    public SecurityStatus security() {
+        return groupContext.security().status();
     }
 
     @Override

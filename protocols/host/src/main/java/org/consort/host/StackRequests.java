@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
-import org.consort.host.base.security.SecurityLevel;
 import org.consort.host.member.LocalMember;
 import org.jspecify.annotations.Nullable;
 
@@ -62,16 +61,7 @@ final class StackRequests {
             return Optional.of(
                     "the stack or one of its settings has a control character, such as a line break: remove it");
         }
-        if (!SecurityLevel.transport(wanted.transport()).equals(wanted.transport())) {
-            return Optional.of(
-                    "'" + wanted.transport() + "' is not the name of a transport: give the security level separately");
-        }
-        try {
-            SecurityLevel.path(wanted.transport(), wanted.security());
-            return Optional.empty();
-        } catch (IllegalArgumentException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
-        }
+        return Optional.empty();
     }
 
     /** Passes a request to the current member. */

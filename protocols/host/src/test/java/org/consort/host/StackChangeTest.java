@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StackChangeTest {
 
     private static final ProtocolStack NARROW =
-            ProtocolStack.of("sequencer").over("test").with("window", "2").secured("none");
+            ProtocolStack.of("sequencer").over("test").with("window", "2");
 
     private final TestCluster cluster = new TestCluster("a", "b", "c");
 
@@ -152,8 +152,7 @@ class StackChangeTest {
                 refused.detail().startsWith("a can't: it has no protocol 'other', only [sequencer]"), refused.detail());
         assertEquals(1, cluster.group("a").epoch());
         assertEquals(
-                ProtocolStack.of("sequencer").over("test").secured("none"),
-                cluster.group("b").stack());
+                ProtocolStack.of("sequencer").over("test"), cluster.group("b").stack());
         cluster.network.await("an entry", cluster.history("a").add("goes on")::isDone);
     }
 

@@ -2,7 +2,6 @@ package org.consort.host;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Outcome;
@@ -21,33 +20,27 @@ class StackRequestsTest {
         assertTrue(((Outcome.NotExecuted<?>) outcome).detail().contains("left by its own wish"), outcome.toString());
     }
 
-    /** On the member's thread, these would end the member. */
+    /** On the member's thread, such a stack would end the member. */
     @Test
-    void a_stack_that_makes_no_sense_is_refused_before_the_member_hears_of_it() {
+    void a_stack_that_is_too_long_is_refused_before_the_member_hears_of_it() {
         StackRequests requests = new StackRequests(() -> "", task -> {}, CompletableFuture::new);
-        for (ProtocolStack wanted : List.of(
-                ProtocolStack.of("ring").secured("encrpyted"),
-                ProtocolStack.of("ring").with("name", "x".repeat(1 << 20)))) {
-            Outcome<StackChangeResult> outcome =
-                    requests.ask(wanted, () -> null, (local, open) -> {}).getNow(new Outcome.Unknown<>("nothing"));
-            assertTrue(
-                    outcome instanceof Outcome.NotExecuted<?> refused
-                            && (refused.detail().contains("closest match: 'encrypted'")
-                                    || refused.detail().contains("more than 16384 characters")),
-                    () -> outcome.toString().substring(0, 80));
-        }
+        ProtocolStack wanted = ProtocolStack.of("ring").with("name", "x".repeat(1 << 20));
+        Outcome<StackChangeResult> outcome =
+                requests.ask(wanted, () -> null, (local, open) -> {}).getNow(new Outcome.Unknown<>("nothing"));
+        assertTrue(
+                outcome instanceof Outcome.NotExecuted<?> refused
+                        && refused.detail().contains("more than 16384 characters"),
+                () -> outcome.toString().substring(0, 80));
     }
 
     @Test
-    void control_characters_and_a_security_level_in_the_name_of_the_transport_are_refused() {
+    void control_characters_are_refused() {
         StackRequests requests = new StackRequests(() -> "", task -> {}, CompletableFuture::new);
         Map.of(
                         ProtocolStack.of("ring").with("window.bytes", "\n1048576"),
                         "control character",
                         ProtocolStack.of("ring").with("window\r", "1"),
-                        "control character",
-                        ProtocolStack.of("ring").over("tcp+encrypted:k1"),
-                        "not the name of a transport")
+                        "control character")
                 .forEach((wanted, why) -> {
                     Outcome<StackChangeResult> outcome = requests.ask(wanted, () -> null, (local, open) -> {})
                             .join();

@@ -379,7 +379,10 @@ final class TestTransport implements Transport {
             for (Link link : links.values()) {
                 TestChannel to = link.to;
                 if (to != null) {
-                    to.run(() -> to.handler.inboundDown(request.self(), "closed"));
+                    // After an orderly close, the frames in flight arrive before the link goes down.
+                    network.after(
+                            alive ? network.latencyNanos : 0,
+                            () -> to.now(() -> to.handler.inboundDown(request.self(), "closed")));
                 }
             }
             links.clear();

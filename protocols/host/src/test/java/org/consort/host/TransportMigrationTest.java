@@ -20,10 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Moves running groups from one transport to another. */
 class TransportMigrationTest {
 
-    private static final ProtocolStack OTHER =
-            ProtocolStack.of("sequencer").over("other").secured("none");
-    private static final ProtocolStack FIRST =
-            ProtocolStack.of("sequencer").over("test").secured("none");
+    private static final ProtocolStack OTHER = ProtocolStack.of("sequencer").over("other");
+    private static final ProtocolStack FIRST = ProtocolStack.of("sequencer").over("test");
 
     private final TestCluster cluster = new TestCluster("a", "b", "c");
 

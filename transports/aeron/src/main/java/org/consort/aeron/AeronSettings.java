@@ -1,6 +1,7 @@
 package org.consort.aeron;
 
 import java.util.List;
+import java.util.TreeSet;
 import org.consort.links.LinkSettings;
 import org.consort.spi.Settings;
 
@@ -62,6 +63,7 @@ record AeronSettings(LinkSettings links, Driver media, int loops, IdleMode idleM
      * @throws IllegalArgumentException for an unknown or invalid setting; says what to do
      */
     static AeronSettings read(Settings given) {
+        refuseCertificates(given);
         Settings settings = given.allow(KNOWN);
         return new AeronSettings(
                 LinkSettings.read(AeronTransport.TYPE, settings, DEFAULT_PORT, HANDSHAKE_MILLIS),
@@ -69,6 +71,16 @@ record AeronSettings(LinkSettings links, Driver media, int loops, IdleMode idleM
                 (int) settings.number("loops", Math.min(Runtime.getRuntime().availableProcessors(), 8), 1, 256),
                 settings.choice("idle", IdleMode.GENTLE),
                 limits(settings));
+    }
+
+    private static void refuseCertificates(Settings given) {
+        for (String name : new TreeSet<>(given.values().keySet())) {
+            if (name.startsWith("tls.")) {
+                throw new IllegalArgumentException("transport aeron: setting '" + name
+                        + "' is not supported, because Aeron has no TLS and no certificates. Protect the group with"
+                        + " 'security = encrypted' and 'security.secrets', or use the TCP transport");
+            }
+        }
     }
 
     private static Driver driver(Settings settings) {

@@ -46,6 +46,11 @@ class AeronSettingsTest {
     }
 
     @Test
+    void certificates_are_refused_by_name() {
+        refused("'tls.keystore' is not supported, because Aeron has no TLS", "tls.keystore", "a.p12");
+    }
+
+    @Test
     void values_out_of_range_are_refused() {
         refused("port", "port", "65536");
         refused("loops", "loops", "0");

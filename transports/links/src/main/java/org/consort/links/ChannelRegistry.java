@@ -51,14 +51,6 @@ public final class ChannelRegistry<C extends GroupChannel> {
         return Optional.ofNullable(groups.get(name));
     }
 
-    /** Why {@link #find} found no channel: this node is not in the group, or is in it at another security level. */
-    public Rejection unknown(String name) {
-        String plain = ChannelRequest.plain(name);
-        boolean elsewhere = groups.keySet().stream()
-                .anyMatch(other -> ChannelRequest.plain(other).equals(plain));
-        return elsewhere ? Rejection.denied() : Rejection.unknownGroup(plain);
-    }
-
     /** Hands a crash report to its group. Returns false if the group is not here, or accepts no more reports now. */
     public boolean accept(CrashReport report) {
         return find(report.group()).map(channel -> channel.accept(report)).orElse(false);

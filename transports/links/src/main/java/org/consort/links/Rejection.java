@@ -18,7 +18,7 @@ public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String 
                 ConnectFailure.NO_SUCH_GROUP, Optional.empty(), "the node is not in group '" + group + "'");
     }
 
-    /** The dialling node does not belong to the group, or asks for it at another security level. */
+    /** The dialling node has failed authentication, or the two nodes accept no common security level. */
     public static Rejection denied() {
         return new Rejection(
                 ConnectFailure.DENIED,

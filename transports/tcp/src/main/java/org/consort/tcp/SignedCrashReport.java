@@ -7,7 +7,6 @@ import org.consort.links.handshake.CrashReportCodec;
 import org.consort.links.handshake.MessageType;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
-import org.consort.spi.transport.CertificateIdentity;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**

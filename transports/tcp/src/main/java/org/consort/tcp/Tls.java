@@ -16,8 +16,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.consort.MemberId;
-import org.consort.spi.transport.CertificateIdentity;
-import org.consort.spi.transport.Certificates;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

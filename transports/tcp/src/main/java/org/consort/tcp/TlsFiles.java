@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.consort.spi.Settings;
-import org.consort.spi.transport.Certificates;
 
 /**
  * The locations of the certificate files.

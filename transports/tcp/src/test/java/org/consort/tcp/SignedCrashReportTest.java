@@ -15,8 +15,6 @@ import java.util.Map;
 import org.consort.MemberId;
 import org.consort.certificates.Authority;
 import org.consort.links.handshake.HandshakeFraming;
-import org.consort.spi.transport.CertificateIdentity;
-import org.consort.spi.transport.Certificates;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.testkit.transport.ForeignProcess;

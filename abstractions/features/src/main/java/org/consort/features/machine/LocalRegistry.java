@@ -61,11 +61,11 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
 
     /** Why this node runs no features at the group's current security level; empty if it does. */
     Optional<String> securityRefusal() {
-        if (allowsUnprotected || !group.stack().security().equals("none")) {
+        if (allowsUnprotected || group.security().isProtected()) {
             return Optional.empty();
         }
         return Optional.of(
-                "group '" + group.name() + "' has security level none, so anyone who can reach its port"
+                "group '" + group.name() + "' accepts security level none, so anyone who can reach its port"
                         + " could run code on its members. Protect the group (docs/operations/security-levels.md). If only trusted users"
                         + " can reach the port, you can instead set features.unprotected = true for the group on every node."
                         + " If this node is the only member, it applies the setting when you restart it, and loses any state in memory");

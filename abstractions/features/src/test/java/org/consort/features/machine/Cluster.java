@@ -15,8 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.consort.Group;
 import org.consort.Member;
-import org.consort.ProtocolStack;
 import org.consort.Registration;
+import org.consort.SecurityLevel;
+import org.consort.SecurityStatus;
 import org.consort.feature.BundleArtifact;
 import org.consort.feature.Deployment;
 import org.consort.feature.FeatureArchive;
@@ -39,7 +40,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     /** The calls of all runtimes, such as {@code "m0 start [g:shop:1]"}. */
     final List<String> calls = new ArrayList<>();
 
-    String security = "encrypted";
+    SecurityLevel security = SecurityLevel.ENCRYPTED;
     boolean allowsUnprotected;
     long limitBytes = Jars.MAX_BYTES;
 
@@ -102,8 +103,8 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         return (Group) Proxy.newProxyInstance(
                 Group.class.getClassLoader(),
                 new Class<?>[] {Group.class},
-                (proxy, method, arguments) -> method.getName().equals("stack")
-                        ? new ProtocolStack("ring", "tcp", security, Map.of())
+                (proxy, method, arguments) -> method.getName().equals("security")
+                        ? new SecurityStatus(security, security, security != SecurityLevel.NONE, List.of(), List.of())
                         : method.invoke(group, arguments));
     }
 

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consort.Outcome;
 import org.consort.Registration;
+import org.consort.SecurityLevel;
 import org.consort.feature.Deployment;
 import org.consort.feature.Deployment.Phase;
 import org.consort.feature.Deployment.Step;
@@ -385,7 +386,7 @@ class DeploymentTest {
 
     @Test
     void in_an_unprotected_group_only_nodes_that_allow_it_run_features() {
-        cluster.security = "none";
+        cluster.security = SecurityLevel.NONE;
         assertRejected(FeatureError.NOT_ALLOWED, cluster.submit(install(ONE)));
         assertTrue(assertThrows(CompletionException.class, cluster.submit(install(ONE))::join)
                 .getMessage()

@@ -14,6 +14,8 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.GroupSettings;
 import org.consort.ProtocolStack;
+import org.consort.SecurityLevel;
+import org.consort.SecurityStatus;
 import org.consort.View;
 import org.consort.host.ConsortNode;
 import org.consort.host.RejoinPermit;
@@ -115,13 +117,14 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         if (node.isStopping()) {
             return Optional.empty();
         } else if (joined().isEmpty()) {
-            resume();
+            resume(next);
         }
         Optional<Group> group = joined();
         if (group.isEmpty()) {
             join(resolve(next));
         } else if (!applied.equals(Optional.of(next))) {
             applied = Optional.empty();
+            changeSecurity(group.get(), next);
             change(group.get(), resolve(next));
         }
         return edits.flatMap(StackEdits::difference);
@@ -136,10 +139,12 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         }
     }
 
-    /** A member returns with its last good settings, whatever is configured by now. */
-    private void resume() {
+    /** A member returns with its last good settings, except that a configured security level always holds. */
+    private void resume(Map<String, String> latest) {
         try {
-            inEffect.filter(last -> edits.isPresent()).ifPresent(this::join);
+            inEffect.filter(last -> edits.isPresent())
+                    .map(last -> hasLevel(latest) ? last.withSecurityOf(latest) : last)
+                    .ifPresent(this::join);
         } catch (RuntimeException e) {
             // The latest version is tried next, and its failure is reported.
             LOG.debug("the previous settings no longer work", e);
@@ -193,6 +198,33 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         applied = Optional.of(wanted.configured());
     }
 
+    /** Stronger security settings take effect at once, even if the rest of the edit is invalid or has to wait. */
+    private void changeSecurity(Group group, Map<String, String> wanted) {
+        SecurityStatus present = group.security();
+        if (!hasLevel(wanted) && present.level() != SecurityLevel.NONE) {
+            // The file may be half written.
+            throw new IllegalArgumentException("the setting 'security' is missing, but this node runs with security="
+                    + present.level() + ": add it again. To remove the protection, set 'security = none'");
+        }
+        StackRecord next = inEffect.orElseThrow().withSecurityOf(wanted);
+        if (next.equals(inEffect.orElseThrow())) {
+            return;
+        }
+        GroupSettings settings = GroupConfiguration.read(next.current());
+        node.validate(settings, group);
+        if (ConsortNode.tightenSecurity(group, settings)) {
+            inEffect = Optional.of(next);
+            services().ifPresent(GroupServices::update);
+        } else if (present.minimum().isWeakerThan(GroupConfiguration.minimumLevel(next.current()))) {
+            rejoinNow(next);
+            throw new PostponedException("this node to rejoin the group");
+        }
+    }
+
+    private static boolean hasLevel(Map<String, String> configuration) {
+        return !GroupConfiguration.value(configuration, "security").isEmpty();
+    }
+
     /** Even if the rest has to wait for the others, which may have moved. */
     private void changeSeeds(Group group, StackRecord wanted) {
         List<String> next = GroupConfiguration.namedSeeds(wanted.current());
@@ -214,6 +246,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         if (group.state() == Group.State.BLOCKED && ConsortNode.hasLastCopy(group)) {
             throw new PostponedException("the group to continue, because this node has to rejoin it");
         }
+        rejoinNow(next);
+    }
+
+    private void rejoinNow(StackRecord next) {
         leave("to rejoin with its new configuration");
         inEffect = Optional.of(next);
         join(next);

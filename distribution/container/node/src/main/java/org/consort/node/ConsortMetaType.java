@@ -99,7 +99,7 @@ public final class ConsortMetaType implements MetaTypeProvider {
         return new ObjectClassForm(
                 GROUP,
                 "Consort group",
-                "Protocol, transport and security apply to the whole group: a change is proposed to all"
+                "Protocol and transport apply to the whole group: a change is proposed to all"
                         + " members while the group runs. This form does not show changes from other members. All other"
                         + " settings apply to this node: a change makes it rejoin, and persists only if it is also made"
                         + " in the group's file in etc/.",
@@ -122,7 +122,7 @@ public final class ConsortMetaType implements MetaTypeProvider {
                         AttributeForm.choice(
                                 "security",
                                 "Security",
-                                "How the group's links are protected. All levels except 'None' need a secret"
+                                "How this node's links are protected. A running group needs a transition, and all levels except 'None' need a secret"
                                         + " on every member: see docs/operations/security-levels.md",
                                 choices("security", "", Stream.of("none", "authenticated", "encrypted"))),
                         AttributeForm.choice(

@@ -6,12 +6,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consort.GroupSettings;
 import org.consort.ProtocolStack;
+import org.consort.SecurityLevel;
 import org.consort.spi.Settings;
 
 /** Reads the configuration of a group, for a container and for the doctor. */
 public final class GroupConfiguration {
 
-    static final Map<String, String> DEFAULT_STACK = Map.of("protocol", "ring", "transport", "tcp", "security", "none");
+    static final Map<String, String> DEFAULT_STACK = Map.of("protocol", "ring", "transport", "tcp");
 
     private static final List<String> OWN_KEYS = List.of("name", "protocol", "transport", "seeds");
     private static final List<String> PLAIN_KEYS =
@@ -75,13 +76,12 @@ public final class GroupConfiguration {
     static ProtocolStack stack(Map<String, String> given) {
         String protocol = value(given, "protocol");
         Settings own = new Settings("", read(given).settings()).under(protocol);
-        return new ProtocolStack(protocol, value(given, "transport"), value(given, "security"), own.values());
+        return new ProtocolStack(protocol, value(given, "transport"), own.values());
     }
 
-    /** Whether a configuration asks for this stack. It need not name the secret. */
+    /** Whether a configuration asks for this stack. */
     static boolean hasStack(Map<String, String> given, ProtocolStack running) {
-        return stack(given).equals(running)
-                || stack(given).equals(running.secured(running.security().replaceFirst(":.*", "")));
+        return stack(given).equals(running);
     }
 
     /** The same configuration with another stack. Seeds stay addresses on the transport that they were written for. */
@@ -89,8 +89,28 @@ public final class GroupConfiguration {
         Map<String, String> all = new TreeMap<>(given);
         all.keySet().removeIf(key -> key.startsWith(stack.protocol() + "."));
         stack.settings().forEach((key, value) -> all.put(stack.protocol() + "." + key, value));
-        all.putAll(Map.of("protocol", stack.protocol(), "transport", stack.transport(), "security", stack.security()));
+        all.putAll(Map.of("protocol", stack.protocol(), "transport", stack.transport()));
         return withSeeds(all, namedSeeds(given));
+    }
+
+    /** The same configuration with the security settings of another version. */
+    static Map<String, String> withSecurity(Map<String, String> given, Map<String, String> version) {
+        Map<String, String> all = new TreeMap<>(given);
+        all.keySet().removeIf(GroupConfiguration::isSecurityKey);
+        version.keySet().stream()
+                .filter(GroupConfiguration::isSecurityKey)
+                .forEach(key -> all.put(key, value(version, key)));
+        return all;
+    }
+
+    private static boolean isSecurityKey(String key) {
+        return key.equals("security") || key.startsWith("security.");
+    }
+
+    /** The weakest security level that a valid configuration accepts. */
+    static SecurityLevel minimumLevel(Map<String, String> given) {
+        Settings settings = new Settings("", read(given).settings());
+        return settings.choice("security.transition", settings.choice("security", SecurityLevel.NONE));
     }
 
     static Map<String, String> withSeeds(Map<String, String> given, List<String> namedSeeds) {
@@ -111,7 +131,7 @@ public final class GroupConfiguration {
      */
     static Map<String, String> local(Map<String, String> given, List<String> protocols) {
         Map<String, String> local = new TreeMap<>(read(given).settings());
-        local.keySet().removeIf(key -> key.equals("security") || protocols.contains(key.replaceFirst("\\..*", "")));
+        local.keySet().removeIf(key -> protocols.contains(key.replaceFirst("\\..*", "")));
         // Configuration forms write the default even if the user did not choose it.
         local.remove("policy", "majority");
         return local;

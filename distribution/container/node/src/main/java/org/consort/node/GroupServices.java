@@ -7,6 +7,8 @@ import java.util.Set;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.ProtocolStack;
+import org.consort.SecurityLevel;
+import org.consort.SecurityStatus;
 import org.consort.host.ConsortNode;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -62,8 +64,9 @@ final class GroupServices {
         Map<String, String> all = new HashMap<>(Map.of(GROUP, group.name(), "consort.stack", stack.toString()));
         all.put("consort.protocol", stack.protocol());
         all.put("consort.transport.name", stack.transport());
-        all.put("consort.security", stack.security());
-        if (stack.security().equals("none") && !mayBeExposed) {
+        SecurityStatus security = group.security();
+        all.put("consort.security", security.level().toString());
+        if (security.minimum() == SecurityLevel.NONE && !mayBeExposed) {
             // The transport then refuses a configuration that other machines could reach.
             all.put("consort.transport.unexposed", stack.transport());
         }

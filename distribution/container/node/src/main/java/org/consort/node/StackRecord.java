@@ -25,8 +25,8 @@ import org.consort.spi.Settings;
 
 /**
  * How a group's stack has moved away from this node's configuration. Any member can change the stack, and nobody
- * rewrites the configuration. So only its edits count: a line that still says {@code security = none} must not undo the
- * encryption, at the next edit or at a restart. See ADR 66.
+ * rewrites the configuration. So only its edits count: a line that still says {@code protocol = ring} must not undo a
+ * change to a durable quorum, at the next edit or at a restart. See ADR 66.
  *
  * @param configured the last version of the configuration whose edits of the stack are dealt with
  * @param current the same with the stack that the group runs on, and with the seeds on their transports
@@ -35,6 +35,10 @@ record StackRecord(Map<String, String> configured, Map<String, String> current) 
 
     StackRecord runningOn(ProtocolStack stack) {
         return new StackRecord(configured, GroupConfiguration.withStack(current, stack));
+    }
+
+    StackRecord withSecurityOf(Map<String, String> version) {
+        return new StackRecord(configured, GroupConfiguration.withSecurity(current, version));
     }
 
     /** Whether a node that had only the configuration would start differently. */
@@ -72,10 +76,7 @@ record StackRecord(Map<String, String> configured, Map<String, String> current) 
         return GroupConfiguration.withSeeds(merged, seeds);
     }
 
-    /**
-     * A missing line never changes a running group: the file may be half written, and the defaults are neither
-     * encrypted nor durable.
-     */
+    /** A missing line never changes a running group: the file may be half written, and the defaults are not durable. */
     private boolean isEdited(Map<String, String> next, String key, boolean isMember) {
         String line = next.getOrDefault(key, "");
         return line.isEmpty()

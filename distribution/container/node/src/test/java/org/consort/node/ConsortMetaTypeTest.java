@@ -49,7 +49,7 @@ class ConsortMetaTypeTest {
 
     @Test
     void a_group_can_run_on_what_is_installed_and_what_is_configured_stays_among_the_choices() {
-        ConsortMetaType forms = forms(Map.of("protocol", "gone", "security", "encrypted:new"), "sequencer", "quorum");
+        ConsortMetaType forms = forms(Map.of("protocol", "gone", "security", "unknown"), "sequencer", "quorum");
 
         assertArrayEquals(
                 new String[] {"", "quorum", "sequencer", "gone"},
@@ -60,7 +60,7 @@ class ConsortMetaTypeTest {
         assertArrayEquals(new String[] {""}, field(forms, "protocol").getDefaultValue());
         assertArrayEquals(new String[] {""}, field(forms, "transport").getOptionValues());
         assertArrayEquals(
-                new String[] {"", "authenticated", "encrypted", "none", "encrypted:new"},
+                new String[] {"", "authenticated", "encrypted", "none", "unknown"},
                 field(forms, "security").getOptionValues());
     }
 

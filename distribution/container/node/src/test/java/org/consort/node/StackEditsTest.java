@@ -29,8 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StackEditsTest {
 
-    private static final ProtocolStack MOVED =
-            new ProtocolStack("quorum", "fast", "encrypted:k1", Map.of("storage", "durable"));
+    private static final ProtocolStack MOVED = new ProtocolStack("quorum", "fast", Map.of("storage", "durable"));
 
     @TempDir
     private Path data;
@@ -71,8 +70,7 @@ class StackEditsTest {
         assertEquals(MOVED, merged("protocol=quorum"));
         assertEquals(MOVED, merged("ring.window.bytes=9"));
         assertEquals(MOVED, merged("protocol="));
-        assertEquals(MOVED.secured("none"), merged("security=none"));
-        assertEquals("ratis over fast, encrypted:k1", merged("protocol=ratis").toString());
+        assertEquals("ratis over fast", merged("protocol=ratis").toString());
     }
 
     @Test
@@ -88,7 +86,7 @@ class StackEditsTest {
     @Test
     void a_missing_line_does_not_change_a_running_group() {
         runs = MOVED;
-        reconcile("protocol=quorum", "quorum.storage=durable", "transport=fast", "security=encrypted:k1");
+        reconcile("protocol=quorum", "quorum.storage=durable", "transport=fast");
         assertEquals(MOVED, merged("protocol="));
     }
 
@@ -123,7 +121,7 @@ class StackEditsTest {
                 "a:1", GroupConfiguration.atStart(file("transport=aeron"), data).get("seeds"));
         assertTrue(edits.difference().isPresent());
 
-        reconcile("protocol=quorum", "quorum.storage=durable", "transport=fast", "security=encrypted", "seeds=a:2");
+        reconcile("protocol=quorum", "quorum.storage=durable", "transport=fast", "seeds=a:2");
         assertEquals(Optional.empty(), edits.difference());
         assertFalse(Files.exists(StackRecord.file(data, "orders")));
     }
@@ -138,7 +136,7 @@ class StackEditsTest {
 
         Files.delete(obstacle);
         reconcile();
-        Files.writeString(file, Files.readString(file).replaceFirst("current.security.*", ""));
+        Files.writeString(file, Files.readString(file).replaceFirst("current.transport.*", ""));
         assertThrows(IllegalArgumentException.class, () -> GroupConfiguration.atStart(file(), data));
     }
 

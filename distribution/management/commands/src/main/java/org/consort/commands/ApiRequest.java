@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.consort.Force;
 import org.consort.Group;
 import org.consort.ProtocolStack;
+import org.consort.SecurityLevel;
 import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.VoterId;
@@ -123,10 +124,7 @@ public final class ApiRequest {
     /** Changes the group's stack, if the client may. */
     CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack) {
         requireRole(Role.OPERATE);
-        if (!stack.security().isEmpty()) {
-            requireToken("changing the security level can expose the group or lock members out");
-        }
-        if (!stack.transport().isEmpty() && !group().stack().security().startsWith("encrypted")) {
+        if (!stack.transport().isEmpty() && group().security().minimum() != SecurityLevel.ENCRYPTED) {
             requireToken("the group is not encrypted, and changing the transport can remove the protection of TLS");
         }
         if (isDurable(group().stack()) && !isDurable(stack)) {

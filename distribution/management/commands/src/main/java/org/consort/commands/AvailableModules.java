@@ -9,7 +9,7 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
-/** The protocols, transports, models and security levels that this node has. */
+/** The protocols, transports and models that this node has. */
 public final class AvailableModules {
 
     /** The service interface of each kind of module. */
@@ -42,8 +42,6 @@ public final class AvailableModules {
                 bundles("protocol", "").keySet(),
                 "transports",
                 bundles("transport", ".name").keySet(),
-                "security",
-                List.of("none", "authenticated", "encrypted"),
                 "modules",
                 modules);
     }

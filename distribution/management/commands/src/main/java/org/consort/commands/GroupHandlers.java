@@ -35,9 +35,8 @@ final class GroupHandlers {
 
     static List<Command> commands() {
         String group = "group=name state view=view.number members=view.members epoch self why";
-        String set = "stack set [GROUP] PROTOCOL [KEY=VALUE]... [--transport NAME] [--security LEVEL]";
-        String stack =
-                "{'protocol': 'PROTOCOL', 'transport': '--transport', 'security': '--security', 'settings': 'KEY=VALUE'";
+        String set = "stack set [GROUP] PROTOCOL [KEY=VALUE]... [--transport NAME]";
+        String stack = "{'protocol': 'PROTOCOL', 'transport': '--transport', 'settings': 'KEY=VALUE'";
         String voters = "nodes: name role state disk";
         String versions = "modules: module level installed";
         return List.of(
@@ -49,6 +48,11 @@ final class GroupHandlers {
                 new Command("group members [GROUP]", "List the members", "GET ~/members")
                         .prints("members: rank name incarnation ordinal addresses properties self")
                         .example("--watch"),
+                new Command(
+                                "group links [GROUP]",
+                                "Show the security level and the secret of each link of this node",
+                                "GET ~/security")
+                        .prints("level minimum protected secrets; links: peer direction transport level secret"),
                 new Command("group events [GROUP]", "List recent views, suspicions and stack changes", "GET ~/history")
                         .prints("events: id type view=number what=state|stack.protocol members joined left why"),
                 new Command("group statistics [GROUP]", "Show the counters", "GET ~/statistics").prints("statistics:"),
@@ -61,9 +65,9 @@ final class GroupHandlers {
                         .sends("TEXT")
                         .example("orders 'two chairs'"),
                 new Command("stack show [GROUP]", "Show the current stack", "GET ~/stack")
-                        .prints("protocol transport security settings"),
+                        .prints("protocol transport settings"),
                 new Command("stack list", "List the installed protocols, transports and models", "GET /v1/modules")
-                        .prints("protocols transports security; modules: kind type bundle version"),
+                        .prints("protocols transports; modules: kind type bundle version"),
                 new Command(set, "Change the stack; omitted protocol settings return to their defaults", "PUT ~/stack")
                         .sends(stack + "}")
                         .prints("outcome epoch after=lastIndex")
@@ -110,6 +114,11 @@ final class GroupHandlers {
                         .load(Route.Load.LOCAL),
                 Route.get("/v1/groups/{group}/view", request -> ApiResponse.of(GroupJson.view(view(request))))
                         .load(Route.Load.LOCAL),
+                Route.get(
+                                "/v1/groups/{group}/security",
+                                request -> ApiResponse.of(
+                                        GroupJson.security(request.group().security())))
+                        .load(Route.Load.LOCAL),
                 Route.get("/v1/groups/{group}/members", GroupHandlers::members).load(Route.Load.LOCAL),
                 Route.get(
                                 "/v1/groups/{group}/stack",
@@ -117,7 +126,7 @@ final class GroupHandlers {
                                         GroupJson.stack(request.group().stack())))
                         .load(Route.Load.LOCAL),
                 Route.of("PUT", "/v1/groups/{group}/stack", GroupHandlers::changeStack)
-                        .fields("protocol", "transport", "security", "settings")
+                        .fields("protocol", "transport", "settings")
                         .load(Route.Load.OPERATOR),
                 Route.get("/v1/groups/{group}/voters", GroupHandlers::voters).load(Route.Load.LOCAL),
                 Route.of("POST", "/v1/groups/{group}/voters", GroupHandlers::changeVoters)
@@ -136,7 +145,7 @@ final class GroupHandlers {
                                         Map.of("settings", request.node().settings(request.group()))))
                         .localOnly(),
                 Route.of("POST", "/v1/groups/{group}/stack/force", GroupHandlers::forceStack)
-                        .fields("protocol", "transport", "security", "settings", "insist", "confirmed")
+                        .fields("protocol", "transport", "settings", "insist", "confirmed")
                         .localOnly());
     }
 
@@ -207,9 +216,6 @@ final class GroupHandlers {
                 fields.textIf("transport")
                         .filter(name -> !name.equals(present.transport()))
                         .orElse(""),
-                fields.textIf("security")
-                        .filter(level -> !level.equals(present.security()))
-                        .orElse(""),
                 fields.texts("settings"));
     }
 
@@ -226,10 +232,7 @@ final class GroupHandlers {
                     .with("confirm", "--yes");
         }
         ProtocolStack stack = new ProtocolStack(
-                fields.text("protocol"),
-                fields.textIf("transport").orElse(""),
-                fields.textIf("security").orElse(""),
-                fields.texts("settings"));
+                fields.text("protocol"), fields.textIf("transport").orElse(""), fields.texts("settings"));
         StackChangeResult forced = await(
                 request, request.forceStack(stack, fields.flag("insist") ? Force.EVEN_IF_ORDERING : Force.IF_BLOCKED));
         Map<String, Object> facts = facts(forced);

@@ -12,6 +12,7 @@ import org.consort.Group;
 import org.consort.Member;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
+import org.consort.SecurityStatus;
 import org.consort.View;
 import org.consort.monitoring.Inventory;
 
@@ -41,6 +42,7 @@ public final class GroupJson {
         facts.put("incarnation", Long.toHexString(group.self().incarnation()));
         facts.put("epoch", group.epoch());
         facts.put("stack", stack(group.stack()));
+        facts.put("security", group.security().level().toString());
         viewOf(group).ifPresent(view -> facts.put("view", view(view)));
         return facts;
     }
@@ -92,8 +94,27 @@ public final class GroupJson {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("protocol", stack.protocol());
         facts.put("transport", stack.transport());
-        facts.put("security", stack.security());
         facts.put("settings", new TreeMap<>(stack.settings()));
+        return facts;
+    }
+
+    static Map<String, Object> security(SecurityStatus status) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("level", status.level().toString());
+        facts.put("minimum", status.minimum().toString());
+        facts.put("protected", status.isProtected());
+        facts.put("secrets", status.secrets());
+        facts.put("links", status.links().stream().map(GroupJson::link).toList());
+        return facts;
+    }
+
+    private static Map<String, Object> link(SecurityStatus.Link link) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("peer", link.peer().name());
+        facts.put("direction", link.isOutgoing() ? "out" : "in");
+        facts.put("transport", link.transport());
+        facts.put("level", link.level().toString());
+        facts.put("secret", link.secret());
         return facts;
     }
 

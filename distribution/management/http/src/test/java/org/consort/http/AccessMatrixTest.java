@@ -74,9 +74,9 @@ class AccessMatrixTest {
             OPERATE   POST ~/voters {"add":["nobody"]}
             READ      GET ~/versions
             OPERATE   POST ~/versions/raise
+            READ      GET ~/security
             READ      GET ~/stack
             ANONYMOUS PUT ~/stack {"protocol":"none","settings":{"storage":"durable"}}
-            OPERATE   PUT ~/stack {"protocol":"none","settings":{"storage":"durable"},"security":"encrypted:k"}
             OPERATE   PUT ~/stack {"protocol":"none","settings":{"storage":"durable"},"transport":"other"}
             OPERATE   PUT ~/stack {"protocol":"none","settings":{"storage":"memory"}}
             WRITE     POST ~/messages

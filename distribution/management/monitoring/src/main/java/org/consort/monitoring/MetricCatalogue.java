@@ -104,10 +104,7 @@ public final class MetricCatalogue {
             counter("consort_delivered_messages", "entries", "Messages delivered on this node."),
             counter("consort_delivered_blocks", "blocks", "Blocks of messages delivered on this node."),
             counter("consort_delivered_bytes", "bytes", "Bytes delivered on this node."),
-            counter(
-                    "consort_stack_changes",
-                    "stack.changes",
-                    "Number of changes of protocol, transport or security level."),
+            counter("consort_stack_changes", "stack.changes", "Number of changes of protocol or transport."),
             histogram(
                     "consort_stack_pause_seconds",
                     "stack.pause",

@@ -96,12 +96,10 @@ final class ClusterService {
                                 .setIsLearner(view.member(name)
                                         .filter(member -> isLearner(member, voters))
                                         .isPresent());
-                        // The name of a transport may end with a security level, which is not valid in a URL.
                         view.member(name)
                                 .map(Member::addresses)
                                 .orElse(Map.of())
-                                .forEach((transport, address) ->
-                                        each.addPeerURLs(transport.replaceFirst("\\+.*", "") + "://" + address));
+                                .forEach((transport, address) -> each.addPeerURLs(transport + "://" + address));
                         urlOf(name).ifPresent(each::addClientURLs);
                     });
             return response.build();

@@ -105,7 +105,7 @@ public final class MessageLoad extends Load {
         }
     }
 
-    /** {@code stack PROTOCOL TRANSPORT [LEVEL]} changes the stack. */
+    /** {@code stack PROTOCOL TRANSPORT} changes the stack. */
     @Override
     void report(String command, Map<String, String> all) {
         GroupHandle now = handle;
@@ -117,7 +117,7 @@ public final class MessageLoad extends Load {
         if (now != null && command.startsWith("stack ")) {
             String[] words = command.split(" ");
             ProtocolStack wanted = new ProtocolStack(words[1], words[2], Map.of());
-            all.put("outcome", change(now.group(), words.length > 3 ? wanted.secured(words[3]) : wanted));
+            all.put("outcome", change(now.group(), wanted));
         }
         if (now != null) {
             List<String> lines = now.lines().all();

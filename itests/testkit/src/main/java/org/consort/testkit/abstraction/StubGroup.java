@@ -20,6 +20,8 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.Registration;
+import org.consort.SecurityLevel;
+import org.consort.SecurityStatus;
 import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.View;
@@ -177,6 +179,11 @@ public final class StubGroup implements Group {
     @Override
     public CompletableFuture<Void> leave() {
         return new CompletableFuture<>();
+    }
+
+    @Override
+    public SecurityStatus security() {
+        return new SecurityStatus(SecurityLevel.NONE, SecurityLevel.NONE, false, List.of(), List.of());
     }
 
     @Override

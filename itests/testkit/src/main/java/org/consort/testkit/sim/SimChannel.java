@@ -153,10 +153,9 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         return use.transport() + " " + use.group();
     }
 
-    /** The transport, and the security level that the group has there, as the host names it. */
+    /** The name of the transport. */
     String path() {
-        return use.transport()
-                + use.group().substring(ChannelRequest.plain(use.group()).length());
+        return use.transport();
     }
 
     @Override
@@ -227,6 +226,12 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
     }
 
     private Optional<ConnectFailure> refusal(String address, Optional<MemberId> wanted) {
+        return connectFailure(address)
+                .or(() -> handshakeFailure(channelAt(address).orElseThrow(), wanted));
+    }
+
+    /** Empty if a channel of the group is in reach at this address. */
+    private Optional<ConnectFailure> connectFailure(String address) {
         String node = SimContext.nodeAt(address);
         Optional<SimProcess> target = context.at(address);
         MemberId there = new MemberId(node, 1);
@@ -245,11 +250,16 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         if (target.filter(SimProcess::listens).isEmpty()) {
             return Optional.of(ConnectFailure.NOBODY);
         }
-        Optional<SimChannel> channel = channelAt(address);
-        if (channel.isEmpty()) {
-            return Optional.of(target.get().isElsewhere(use) ? ConnectFailure.DENIED : ConnectFailure.NO_SUCH_GROUP);
+        return channelAt(address).isEmpty() ? Optional.of(ConnectFailure.NO_SUCH_GROUP) : Optional.empty();
+    }
+
+    private Optional<ConnectFailure> handshakeFailure(SimChannel peer, Optional<MemberId> wanted) {
+        try {
+            SimHandshake.of(this, peer);
+        } catch (LinkAuthenticator.Denied e) {
+            return Optional.of(ConnectFailure.DENIED);
         }
-        boolean other = wanted.isPresent() && !channel.get().id().equals(wanted.get());
+        boolean other = wanted.isPresent() && !peer.id().equals(wanted.get());
         return other ? Optional.of(ConnectFailure.OTHER_MEMBER) : Optional.empty();
     }
 
@@ -257,7 +267,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
     public void greet(String address) {
         boolean[] answered = {false};
         Optional<SimProcess> target = context.at(address).filter(SimProcess::listens);
-        if (target.isEmpty() || refusal(address, Optional.empty()).isPresent()) {
+        if (target.isEmpty() || connectFailure(address).isPresent()) {
             context.clock.after(delay() + delay(), () -> answer(address, answered));
             return;
         }

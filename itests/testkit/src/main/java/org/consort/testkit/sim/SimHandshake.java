@@ -27,7 +27,8 @@ record SimHandshake(LinkAuthenticator.Dialled dialled, LinkAuthenticator.Accepte
         byte[] answer = to.id().toString().getBytes(StandardCharsets.UTF_8);
         LinkAuthenticator.Dialled dialled = from.guard().get().dial();
         LinkAuthenticator.Accepted accepted = to.guard().get().accept(dialled.opening());
-        accepted.checkProof(from.id(), hello, dialled.proof(hello, accepted.challenge()));
+        byte[] challenge = accepted.challenge();
+        accepted.checkProof(from.id(), hello, challenge.length == 0 ? new byte[0] : dialled.proof(hello, challenge));
         dialled.checkConfirmation(to.id(), answer, accepted.confirmation(answer));
         return Optional.of(new SimHandshake(dialled, accepted));
     }

@@ -20,7 +20,6 @@ import org.consort.Receipt;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.ConsortNode;
-import org.consort.host.base.security.SecurityLevel;
 import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
@@ -111,12 +110,11 @@ final class SimNode {
             return;
         }
         open++;
-        String path = pathOf(stack);
-        sim.setMigrationTarget(path, true);
+        sim.setMigrationTarget(stack.transport(), true);
         process.simThread(() -> {})
                 .post(() -> Outcome.of(group.changeStack(stack)).thenAccept(outcome -> {
                     open--;
-                    sim.setMigrationTarget(path, false);
+                    sim.setMigrationTarget(stack.transport(), false);
                     sim.context().trace.add(sim.context().clock.nowNanos(), () -> known + " " + stack + ": " + outcome);
                 }));
     }
@@ -135,23 +133,8 @@ final class SimNode {
     }
 
     /** Whether its group runs on this transport, as far as it knows. */
-    boolean isOver(String path) {
-        return path.equals(path());
-    }
-
-    private String path() {
-        Map<String, String> all = group.statistics();
-        return SecurityLevel.path(all.getOrDefault("transport", ""), all.getOrDefault("security", ""));
-    }
-
-    /** The path that a change to this stack would lead to; empty if it names neither a transport nor a level. */
-    private String pathOf(ProtocolStack stack) {
-        if (stack.transport().isEmpty() && stack.security().isEmpty()) {
-            return "";
-        }
-        String transport = stack.transport().isEmpty() ? SecurityLevel.transport(path()) : stack.transport();
-        return SecurityLevel.path(
-                transport, stack.security().isEmpty() ? SecurityLevel.security(path()) : stack.security());
+    boolean isOver(String transport) {
+        return transport.equals(group.statistics().get("transport"));
     }
 
     /** Updates a module to another version. Running the result brings that version at once, if it is not there yet. */

@@ -51,7 +51,7 @@ public interface AuthenticationContract extends UsesTestBed {
 
     @Test
     default void who_proves_nothing_is_denied_and_hears_of_nobody() {
-        TestMember a = member(transport(), "a");
+        TestMember a = member(SecureTransports.unprotected(transport()), "a");
         TestMember b = member(SecureTransports.encrypted(transport(), "right"), "b");
         denied(a, b);
         denied(b, a);
@@ -67,15 +67,11 @@ public interface AuthenticationContract extends UsesTestBed {
     }
 
     @Test
-    default void one_group_can_be_on_one_transport_at_two_levels_at_once() {
-        Transport here = transport();
-        Transport there = transport();
-        TestMember open = member(here, "a");
-        TestMember guarded = member(SecureTransports.encrypted(here, "right"), "a");
-        TestMember otherOpen = member(there, "b");
-        TestMember otherGuarded = member(SecureTransports.encrypted(there, "right"), "b");
-        open.link(otherOpen);
-        guarded.link(otherGuarded);
+    default void members_at_level_none_are_linked_without_a_challenge() {
+        TestMember a = member(SecureTransports.unprotected(transport()), "a");
+        TestMember b = member(SecureTransports.unprotected(transport()), "b");
+        a.link(b);
+        b.link(a);
     }
 
     @Test
@@ -96,11 +92,11 @@ public interface AuthenticationContract extends UsesTestBed {
     }
 
     @Test
-    default void a_crash_report_with_another_secret_or_level_does_not_arrive() {
+    default void a_crash_report_with_another_secret_or_no_secret_does_not_arrive() {
         TestMember b = member(SecureTransports.encrypted(transport(), "right"), "b");
         for (Transport stranger : List.of(
                 SecureTransports.encrypted(transport(), "wrong"),
-                SecureTransports.authenticated(transport(), "right"),
+                SecureTransports.unprotected(transport()),
                 transport())) {
             TestMember a = member(stranger, "a");
             ForeignProcess.send(b.address(), ForeignProcess.crashReport(a, new byte[10]));

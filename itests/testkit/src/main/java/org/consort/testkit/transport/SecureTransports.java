@@ -38,16 +38,27 @@ public final class SecureTransports {
         return at(open, "authenticated", secret, () -> {});
     }
 
-    private static Transport at(Transport open, String kind, String secret, Runnable forged) {
+    /** A transport at the security level {@code none}, whose tokens are empty. */
+    public static Transport unprotected(Transport open) {
+        return at(open, "none", "unused", () -> {});
+    }
+
+    /** A transport at the security level {@code none}, with this value of {@code security.members}. */
+    public static Transport restricted(Transport open, String members) {
+        Settings settings = new Settings("the contract", Map.of("security.members", members));
+        return GroupSecurity.read("g", SecuritySettings.of(settings), () -> {}).over(open);
+    }
+
+    private static Transport at(Transport open, String level, String secret, Runnable forged) {
         try {
             // Only its owner can read this file, as is required of a file of secrets.
             Path file = Files.createTempFile("consort-secrets", ".txt");
             Files.writeString(file, "one = " + secret.repeat(1 + 32 / secret.length()));
-            Settings settings = new Settings(
-                    "the contract", Map.of("security", kind + ":one", "security.secrets", file.toString()));
-            GroupSecurity read = GroupSecurity.read("g", "a", SecuritySettings.of(settings), forged);
+            Settings settings =
+                    new Settings("the contract", Map.of("security", level, "security.secrets", file.toString()));
+            GroupSecurity read = GroupSecurity.read("g", SecuritySettings.of(settings), forged);
             Files.delete(file);
-            return read.over(open, open.type() + "+" + kind + ":one");
+            return read.over(open);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -149,6 +149,7 @@ final class CommonWork implements DutyCycle.Work {
             parts.heartbeats.tick(now);
             parts.peers.expire(now);
             parts.paths.tick(now);
+            parts.reporter.checkSecurity();
             parts.statistics.tick(now, lateNanos);
         }
     }

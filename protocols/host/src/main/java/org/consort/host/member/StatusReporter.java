@@ -31,6 +31,8 @@ final class StatusReporter implements MembershipListener {
     private final Conditions.Source policyDiffers;
     private final Conditions.Source voterMissing;
     private final Conditions.Source storeNearlyFull;
+    private final Conditions.Source securityTransition;
+    private final Conditions.Source secretsNotApplied;
     private boolean hasJoined;
 
     /** @param advice what an operator can do about a stall, to be appended to its reason */
@@ -43,6 +45,8 @@ final class StatusReporter implements MembershipListener {
         this.policyDiffers = context.conditions().source(Kind.POLICY_DIFFERS);
         this.voterMissing = context.conditions().source(Kind.VOTER_MISSING);
         this.storeNearlyFull = context.conditions().source(Kind.STORE_NEARLY_FULL);
+        this.securityTransition = context.conditions().source(Kind.SECURITY_TRANSITION);
+        this.secretsNotApplied = context.conditions().source(Kind.SECRETS_NOT_APPLIED);
     }
 
     @Override
@@ -121,6 +125,12 @@ final class StatusReporter implements MembershipListener {
     /** Reports a nearly full store. */
     void checkStore() {
         storeNearlyFull.set(context.memory().warning());
+    }
+
+    /** Reports a transition between security levels, and secrets that can't be applied. Called at every tick. */
+    void checkSecurity() {
+        securityTransition.set(context.security().transitionWarning());
+        secretsNotApplied.set(context.security().secretsWarning());
     }
 
     /** Reports a stall as soon as it has lasted long enough. */

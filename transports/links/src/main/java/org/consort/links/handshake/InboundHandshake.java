@@ -70,7 +70,7 @@ public abstract class InboundHandshake<C extends GroupChannel> {
     /**
      * Passes the connection on to the group, which sends the response.
      *
-     * @param exchange has authenticated the dialling node; empty if the group has no security level
+     * @param exchange has authenticated the dialling node; empty if the channel has no authenticator
      */
     protected abstract void link(C group, HandshakeRequest request, Optional<LinkAuthenticator.Accepted> exchange);
 
@@ -230,7 +230,7 @@ public abstract class InboundHandshake<C extends GroupChannel> {
         }
         Optional<C> group = context.channels().find(request.group());
         if (group.isEmpty()) {
-            refuse(context.channels().unknown(request.group()));
+            refuse(Rejection.unknownGroup(request.group()));
             return;
         }
         Optional<LinkAuthenticator> guard = group.get().request().authenticator();
@@ -240,12 +240,21 @@ public abstract class InboundHandshake<C extends GroupChannel> {
         }
         LinkAuthenticator.Accepted begun = guard.get().accept(HandshakeFields.rest(body));
         challenged = new Challenged<>(request, asSent, group.get(), begun);
-        send(framing.response(HandshakeFraming.body(MessageType.CHALLENGE, begun.challenge())));
+        byte[] challenge = begun.challenge();
+        if (challenge.length == 0) {
+            authenticate(challenged, new byte[0]);
+        } else {
+            send(framing.response(HandshakeFraming.body(MessageType.CHALLENGE, challenge)));
+        }
     }
 
     private void proof(Challenged<C> who, ByteReader body) throws Denied {
         body.check(body.getByte() == MessageType.PROOF, "no answer to a challenge");
-        who.exchange().checkProof(who.request().from(), who.body(), HandshakeFields.rest(body));
+        authenticate(who, HandshakeFields.rest(body));
+    }
+
+    private void authenticate(Challenged<C> who, byte[] proof) throws Denied {
+        who.exchange().checkProof(who.request().from(), who.body(), proof);
         exchange = Optional.of(who.exchange());
         respond(who.request(), who.group());
     }

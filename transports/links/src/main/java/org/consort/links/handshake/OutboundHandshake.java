@@ -28,7 +28,7 @@ public abstract class OutboundHandshake implements DialAttempt {
     /**
      * The target of the attempt.
      *
-     * @param guard authenticates both ends; empty if the group has no security level
+     * @param guard authenticates both ends; empty if the channel has no authenticator
      */
     public record Target(String address, HandshakeRequest request, Optional<LinkAuthenticator> guard) {}
 
@@ -214,8 +214,8 @@ public abstract class OutboundHandshake implements DialAttempt {
     // ---- the end
 
     /**
-     * The exchange that has authenticated both ends. It must be notified when the link is up. Empty if the group has no
-     * security level.
+     * The exchange that has authenticated both ends. It must be notified when the link is up. Empty if the channel has
+     * no authenticator.
      */
     protected final Optional<LinkAuthenticator.Dialled> exchange() {
         return exchange;

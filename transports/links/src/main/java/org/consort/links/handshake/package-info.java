@@ -8,7 +8,7 @@
  * dialling node                 dialled node
  * padding (optional)       --&gt;
  * request                  --&gt;
- *                          &lt;--  challenge (only with a security level)
+ *                          &lt;--  challenge (not at security level none)
  * proof (if challenged)    --&gt;
  *                          &lt;--  response
  * </pre>

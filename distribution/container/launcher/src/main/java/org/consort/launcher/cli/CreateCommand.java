@@ -89,7 +89,7 @@ record CreateCommand(Path base, Path home, CommandLine line) {
                     source
                             + " must have NAME = SECRET lines, with a name of letters, digits and . _ -, and a secret of at least 32 characters: 'openssl rand -hex 32' generates one");
         }
-        draft.set(GROUP, Map.of("security", "encrypted:" + secrets.get(0).split("[\\s=]", 2)[0]));
+        draft.set(GROUP, Map.of("security", "encrypted"));
         // Not in etc, which may be mounted read-only and belong to another user.
         draft.set(GROUP, Map.of("security.secrets", "secrets"));
         Path target = home.resolve("secrets");

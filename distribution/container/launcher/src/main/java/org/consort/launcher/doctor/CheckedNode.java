@@ -25,8 +25,6 @@ record CheckedNode(
         Path home, String name, boolean runs, List<Group> groups, Map<String, Port> transports, Optional<Port> http) {
 
     private static final String HTTP = "org.consort.http";
-    private static final List<String> SECURITY_FILES =
-            List.of("security.secrets", "security.keystore", "security.truststore", "security.password");
 
     /**
      * A group of its configuration.
@@ -40,7 +38,7 @@ record CheckedNode(
 
         /** Whether members have to authenticate. */
         boolean isProtected() {
-            return !settings.getOrDefault("security", "none").startsWith("none");
+            return !settings.getOrDefault("security", "none").equals("none");
         }
 
         String transport() {
@@ -103,10 +101,10 @@ record CheckedNode(
         for (String file : etc.startingWith("org.consort.group-")) {
             Map<String, String> settings = new TreeMap<>(withLastStack(etc.read(file), home));
             // The container works in its home.
-            SECURITY_FILES.forEach(key -> settings.computeIfPresent(
-                    key,
+            settings.computeIfPresent(
+                    "security.secrets",
                     (name, value) ->
-                            value.isEmpty() ? value : home.resolve(value).toString()));
+                            value.isEmpty() ? value : home.resolve(value).toString());
             groups.add(new Group(file, settings));
         }
         Map<String, Port> transports = new TreeMap<>();

@@ -85,10 +85,8 @@ final class SeedProbe implements ChannelHandler {
      */
     static Protected request(CheckedNode.Group group, MemberId self) {
         Settings settings = new Settings("group " + group.name(), group.settings());
-        GroupSecurity security = GroupSecurity.read(group.name(), self.name(), SecuritySettings.of(settings), () -> {});
-        return new Protected(
-                new ChannelRequest(group.name(), self, FRAME_BYTES, PROBE_NANOS),
-                open -> security.over(open, security.configured(group.transport())));
+        GroupSecurity security = GroupSecurity.read(group.name(), SecuritySettings.of(settings), () -> {});
+        return new Protected(new ChannelRequest(group.name(), self, FRAME_BYTES, PROBE_NANOS), security::over);
     }
 
     private void reply(String address, Reply reply) {

@@ -27,7 +27,7 @@ record SandboxSecret(String level, String lines) {
             byte[] random = new byte[BYTES];
             new SecureRandom().nextBytes(random);
             return Optional.of(
-                    new SandboxSecret("encrypted:k1", "k1 = " + HexFormat.of().formatHex(random) + "\n"));
+                    new SandboxSecret("encrypted", "k1 = " + HexFormat.of().formatHex(random) + "\n"));
         }
         Map<String, String> group = first.etc().read(SandboxMember.GROUP_FILE);
         String file = group.getOrDefault("security.secrets", "");

@@ -63,6 +63,14 @@ class DoctorTest {
         return transport.address();
     }
 
+    private String encryptedMember() throws IOException {
+        Path secrets = Files.writeString(Files.createTempFile(home, "other", ""), "k1 = " + "other".repeat(8));
+        return member(
+                "a",
+                System.currentTimeMillis(),
+                Map.of("name", "main", "security", "encrypted", "security.secrets", secrets.toString()));
+    }
+
     private static String freeAddress() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             return "127.0.0.1:" + socket.getLocalPort();
@@ -239,7 +247,7 @@ class DoctorTest {
 
     @Test
     void a_group_that_is_protected_where_this_node_is_not() throws Exception {
-        String a = member("a", System.currentTimeMillis(), "main+encrypted");
+        String a = encryptedMember();
         node(freeAddress(), a);
 
         assertFinds("denies this node access", "same 'security'");
@@ -247,7 +255,7 @@ class DoctorTest {
 
     @Test
     void a_secret_that_others_can_read_or_that_is_not_there() throws Exception {
-        node(freeAddress(), member("a", System.currentTimeMillis(), "main+encrypted"));
+        node(freeAddress(), encryptedMember());
         Path group = home.resolve("etc/org.consort.group-main.cfg");
         Files.writeString(group, Files.readString(group) + "security = encrypted\nsecurity.secrets = secrets\n");
         assertFinds(home.resolve("secrets").toString(), "etc/org.consort.group-main.cfg");

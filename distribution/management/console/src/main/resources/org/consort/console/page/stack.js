@@ -7,22 +7,12 @@ import { count, micros, plural, sentence, since, stack as words } from "./words.
 const LAYERS = [
   ["protocol", "Protocol", "orders messages"],
   ["transport", "Transport", "sends frames"],
-  ["security", "Security", "protects the links"],
 ];
 const PAUSES_MILLIS = 15_000;
-// The levels of security, from the weakest, and the protection that a downgrade to each one loses.
-const LEVELS = ["none", "authenticated", "encrypted"];
-const LOST = [
-  "Anyone who can reach a member's port will be able to read and change all messages, and join the group.",
-  "Anyone on the network will be able to read all messages.",
-];
-
-// A level may be followed by the name of a secret: encrypted:k1.
-const level = (stack) => LEVELS.indexOf((stack.security || "none").split(":")[0]);
 
 export class Stack {
   #group;
-  #modules = { protocols: [], transports: [], security: [] };
+  #modules = { protocols: [], transports: [] };
   #drawn = "";
   #last;
   #change;
@@ -73,7 +63,7 @@ export class Stack {
 
   #layer(name, title, about) {
     const current = this.#group.stack[name];
-    const offered = this.#modules[{ protocol: "protocols", transport: "transports", security: "security" }[name]];
+    const offered = this.#modules[{ protocol: "protocols", transport: "transports" }[name]];
     const options = [...new Set([...offered, current])].filter((option) => option);
     return h("fieldset", { class: "layer" }, h("legend", { class: "title" }, title, h("small", {}, about)), h("span", { class: "options" }, options.map((option) =>
       h("label", {}, h("input", { type: "radio", name, value: option, checked: option === current }), h("span", {}, option, option === current ? h("small", { class: "used" }, "in use") : "")))));
@@ -85,15 +75,11 @@ export class Stack {
     return { ...chosen, settings: chosen.protocol === now.protocol ? now.settings : {} };
   }
 
-  #name(wanted) {
-    return words(wanted) + (level(wanted) === 0 && level(this.#group.stack) > 0 ? ", unprotected" : "");
-  }
-
   #choose() {
     const wanted = this.#wanted();
     const same = LAYERS.every(([name]) => wanted[name] === this.#group.stack[name]);
     this.button.disabled = same || this.#group.state !== "ACTIVE";
-    setText(this.button, same ? "Switch…" : `Switch to ${this.#name(wanted)}…`);
+    setText(this.button, same ? "Switch…" : `Switch to ${words(wanted)}…`);
     this.#remember();
   }
 
@@ -101,17 +87,14 @@ export class Stack {
     const wanted = this.#wanted();
     const now = this.#group.stack;
     const members = this.#group.members.length;
-    const lost = level(wanted) < level(now) ? LOST[level(wanted)] : "";
-    const remove = `Remove the ${level(wanted) === 0 ? "protection" : "encryption"}`;
-    const title = lost ? `${remove} of ${this.#group.name}?` : `Switch ${this.#group.name} to ${this.#name(wanted)}?`;
-    const how = `It runs on ${words(now)}, and will run on ${this.#name(wanted)}. ${members === 1 ? "Its member" : `Each of its ${members} members`} first checks that it can run the new stack; if any check fails, nothing changes. Then all members switch at the same position in the log. Deliveries pause, usually for a few milliseconds, and no message is lost.`;
-    const token = level(wanted) === level(now) ? "" : "If the browser asks for a password, enter any user name and a token of this node, by default from data/http-tokens.";
-    this.#fill(title, [lost, how, token].filter(Boolean).map((text) => h("p", { class: text === lost ? "trouble" : undefined }, text)), [
+    const title = `Switch ${this.#group.name} to ${words(wanted)}?`;
+    const how = `It runs on ${words(now)}, and will run on ${words(wanted)}. ${members === 1 ? "Its member" : `Each of its ${members} members`} first checks that it can run the new stack; if any check fails, nothing changes. Then all members switch at the same position in the log. Deliveries pause, usually for a few milliseconds, and no message is lost.`;
+    this.#fill(title, [h("p", {}, how)], [
       h("button", { type: "button", id: "cancel", onclick: () => this.dialog.close() }, "Cancel"),
-      h("button", { type: "button", class: lost ? "primary danger" : "primary", id: "confirm", onclick: () => this.#switch(wanted) }, lost ? remove : "Switch"),
+      h("button", { type: "button", class: "primary", id: "confirm", onclick: () => this.#switch(wanted) }, "Switch"),
     ]);
     this.dialog.showModal();
-    byId(lost ? "cancel" : "confirm").focus();
+    byId("confirm").focus();
   }
 
   #fill(title, content, buttons) {

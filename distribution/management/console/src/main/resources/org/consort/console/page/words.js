@@ -70,8 +70,7 @@ const REASONS = {
 
 export const reason = (why) => REASONS[why] ?? why;
 
-export const stack = (of) =>
-  `${of.protocol} over ${of.transport}${of.security && of.security !== "none" ? `, ${of.security}` : ""}`;
+export const stack = (of) => `${of.protocol} over ${of.transport}`;
 
 // The first line: whether the group is healthy, and how many more failures it can bear.
 export function headline(group) {
@@ -97,7 +96,7 @@ function shape(group) {
   const members = group.members.length;
   const leader = group.members.find((member) => member.role === "leader");
   const how = group.stack.protocol === "ring" ? "in a ring" : `in a ${group.stack.protocol}${leader ? ` led by ${leader.name}` : ", without a leader"}`;
-  const over = `over ${group.stack.transport}${group.stack.security === "none" ? "" : `, ${group.stack.security}`}`;
+  const over = `over ${group.stack.transport}${group.security === "none" ? "" : `, ${group.security}`}`;
   return members === 1 ? `${group.self} is alone, ${over}` : `${plural(members, "member")} ${how}, ${over}`;
 }
 

@@ -27,7 +27,6 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
-import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
@@ -57,7 +56,7 @@ import org.slf4j.LoggerFactory;
 final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
-    private static final String UNPROTECTED = "runs no jobs here: the group's security level is 'none',"
+    private static final String UNPROTECTED = "runs no jobs here: the group accepts security level 'none',"
             + " so any user of this machine could run commands on this node. Protect the group (docs/operations/security-levels.md),"
             + " or set 'unprotected = true' in the scheduler's configuration";
 
@@ -204,18 +203,12 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         wake();
     }
 
-    @Override
-    public void onStack(ProtocolStack stack, long epoch) {
-        unprotected.observe(stack, group.self());
-        wake();
-    }
-
     /** Passes a request to the {@link RemoteShellServer}, if its sender may have commands run here. */
     void receive(DirectMessage request) {
         if (!group.isOperator(request.sender().name())) {
             request.reject("'" + request.sender().name() + "' is not in its security.operators");
-        } else if (!capacity.unprotected() && group.stack().security().equals("none")) {
-            request.reject("the group's security level is 'none'");
+        } else if (!capacity.unprotected() && !group.security().isProtected()) {
+            request.reject("the group accepts security level 'none'");
         } else {
             thread.execute(() -> {
                 shell.receive(request);
@@ -273,9 +266,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     nowNanos - activeNanos);
         }
         if (isIn) {
-            ProtocolStack stack = group.stack();
-            unprotected.observe(stack, group.self());
-            refuseIfUnprotected(stack);
+            boolean isProtected = group.security().isProtected();
+            unprotected.observe(isProtected, group.self());
+            refuseIfUnprotected(isProtected);
             View view = group.view();
             slots.entrySet().removeIf(taken -> isOver(taken.getKey(), taken.getValue()));
             shell.retain(board, name);
@@ -388,10 +381,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
      * Everybody who can join the group can have commands run by its members. At the level {@code none}, that is each
      * user of this machine.
      */
-    private void refuseIfUnprotected(ProtocolStack stack) {
-        boolean isOpen = capacity.slots() > 0
-                && !capacity.unprotected()
-                && stack.security().equals("none");
+    private void refuseIfUnprotected(boolean isProtected) {
+        boolean isOpen = capacity.slots() > 0 && !capacity.unprotected() && !isProtected;
         if (isOpen && !refused) {
             LOG.error("scheduler={} {}", group.name(), UNPROTECTED);
         }

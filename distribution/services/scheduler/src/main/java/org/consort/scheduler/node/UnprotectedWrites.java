@@ -3,7 +3,6 @@ package org.consort.scheduler.node;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.consort.MemberId;
-import org.consort.ProtocolStack;
 
 /**
  * Knows which jobs were written before the group was protected, as far as this scheduler has seen it. Anybody could
@@ -23,17 +22,16 @@ final class UnprotectedWrites {
     }
 
     /**
-     * Notes the stack that the group runs on. A node that has rejoined can't know when that changed, and leaves the old
+     * Notes whether the group is protected. A node that has rejoined can't know when that changed, and leaves the old
      * jobs to those that do.
      */
-    void observe(ProtocolStack stack, MemberId self) {
+    void observe(boolean isProtected, MemberId self) {
         lock.lock();
         try {
-            boolean isOpen = stack.security().equals("none");
-            if (!isOpen && openAt.filter(self::equals).isPresent()) {
+            if (isProtected && openAt.filter(self::equals).isPresent()) {
                 lastRevision = table.revision();
             }
-            openAt = isOpen ? Optional.of(self) : Optional.empty();
+            openAt = isProtected ? Optional.empty() : Optional.of(self);
         } finally {
             lock.unlock();
         }

@@ -30,9 +30,7 @@ import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Message;
 import org.consort.Outcome;
-import org.consort.ProtocolStack;
 import org.consort.RejectedException;
-import org.consort.StackChangeResult;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.scheduler.Job;
@@ -82,9 +80,7 @@ class SchedulerTest {
         get(Outcome.of(
                 members.group(0).get(Database.class).put(JobTable.JOBS, Key.of("forged"), JobText.write(forged))));
 
-        Outcome<StackChangeResult> outcome = get(
-                Outcome.of(members.group(0).changeStack(ProtocolStack.of("ring").secured("encrypted:k1"))));
-        assertTrue(outcome instanceof Outcome.Done, outcome::toString);
+        members.encrypt();
 
         assertEquals(SKIPPED, get(scheduler.finished("queued")).state());
         assertEquals(LOST, get(scheduler.finished("forged")).state());

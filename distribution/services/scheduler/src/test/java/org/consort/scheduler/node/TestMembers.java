@@ -18,6 +18,7 @@ import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.database.Database;
+import org.consort.host.ConsortNode;
 import org.consort.internal.Tar;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
@@ -34,13 +35,14 @@ final class TestMembers implements AutoCloseable {
     private final List<Node> nodes = new ArrayList<>();
     private final List<Group> groups = new ArrayList<>();
     private final List<GroupScheduler> schedulers = new ArrayList<>();
+    private final Path secrets;
 
     TestMembers(Path folder, Capacity... capacities) throws Exception {
         this(folder, "", capacities);
     }
 
     TestMembers(Path folder, String operators, Capacity... capacities) throws Exception {
-        Path secrets =
+        secrets =
                 Files.writeString(Files.createTempFile(folder, "secrets", ""), "k1 = " + "0123456789abcdef".repeat(4));
         for (Capacity capacity : capacities) {
             String name = String.valueOf((char) ('a' + nodes.size()));
@@ -58,6 +60,20 @@ final class TestMembers implements AutoCloseable {
             group.joined().join();
             schedulers.add(new GroupScheduler(group, folder.resolve(name), () -> Set.of(secrets), capacity));
         }
+    }
+
+    /** Encrypts the running group, whose schedulers must refuse jobs until then. */
+    void encrypt() {
+        AWAIT.until(
+                "all refuse jobs",
+                () -> schedulers.stream().allMatch(each -> each.refusal().isPresent()));
+        GroupSettings strict =
+                GroupSettings.named("work").with("security", "encrypted").with("security.secrets", secrets.toString());
+        groups.forEach(group -> ConsortNode.tightenSecurity(group, strict.with("security.transition", "none")));
+        groups.forEach(group -> ConsortNode.tightenSecurity(group, strict));
+        AWAIT.until(
+                "all accept jobs",
+                () -> schedulers.stream().allMatch(each -> each.refusal().isEmpty()));
     }
 
     private String[] seeds() {

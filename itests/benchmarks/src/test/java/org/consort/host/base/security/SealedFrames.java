@@ -4,6 +4,7 @@ import java.security.GeneralSecurityException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.consort.SecurityLevel;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
@@ -25,16 +26,16 @@ public class SealedFrames {
     private FrameCipher[] authenticated;
     private Cipher cipher;
 
-    private FrameCipher[] ends(SecurityLevel.Kind kind) {
-        return new FrameCipher[] {new FrameCipher(key, kind), new FrameCipher(key, kind)};
+    private FrameCipher[] ends(SecurityLevel level) {
+        return new FrameCipher[] {new FrameCipher(key, level), new FrameCipher(key, level)};
     }
 
     /** Makes both ends of a link at each level. */
     @Setup
     public void link() throws GeneralSecurityException {
         frame = new byte[bytes + FrameCipher.TAG_BYTES];
-        encrypted = ends(SecurityLevel.Kind.ENCRYPTED);
-        authenticated = ends(SecurityLevel.Kind.AUTHENTICATED);
+        encrypted = ends(SecurityLevel.ENCRYPTED);
+        authenticated = ends(SecurityLevel.AUTHENTICATED);
         cipher = Cipher.getInstance("AES/GCM/NoPadding");
     }
 

@@ -235,7 +235,7 @@ public final class Seeds {
     private static String remedy(ConnectFailure refusal) {
         return switch (refusal) {
             case NO_ADDRESS -> "correct the setting 'seeds': the group may be at a misspelled address";
-            case DENIED -> "give this node the same 'security' setting and secrets as that node, and restart it";
+            case DENIED -> "give both nodes the same 'security' setting and secrets, and check 'security.members'";
             case INCOMPATIBLE ->
                 "use the port of a node's transport in 'seeds', not its HTTP port, and use the same Consort"
                         + " version and TLS settings on all nodes";

@@ -68,7 +68,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Joiner {
     private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
-    private static final int LEVEL_PAUSE_FACTOR = 25;
 
     private final MemberContext context;
     private final GroupState state;
@@ -83,7 +82,6 @@ public final class Joiner {
     private final RetainedStateRestart retainedRestart;
     private final BackupRestore backup;
     private @Nullable StateReceiver receiver;
-    private Optional<String> denied = Optional.empty();
     private int stalls;
 
     public Joiner(
@@ -135,10 +133,6 @@ public final class Joiner {
     public void connectFailed(
             TransportAddress address, ChannelHandler.ConnectFailure refusal, String why, long nowNanos) {
         search.connectFailed(address, refusal, why);
-        if (refusal == ChannelHandler.ConnectFailure.DENIED
-                && address.transport().equals(state.mainPath().transport)) {
-            denied = Optional.of(why);
-        }
         endRound(nowNanos);
     }
 
@@ -410,7 +404,6 @@ public final class Joiner {
             recovery.refused(search.seeds().misconfiguration().orElse(""));
             return;
         }
-        tryOtherLevel();
         String why = decision.why();
         if (why.isEmpty() && decision.action() == Action.WAIT) {
             why = context.settings().found() == Found.NEVER
@@ -427,24 +420,6 @@ public final class Joiner {
             retainedRestart.refuseForce(why);
         }
         context.explain(search.seeds().explain(why));
-    }
-
-    /**
-     * No node was reached on this network path, and one denied access: the next incarnation tries the next security
-     * level that this node has the keys for. Each level is tried only occasionally, since the keys may be wrong.
-     */
-    private void tryOtherLevel() {
-        Optional<String> next = context.security().nextAfter(state.mainPath().transport);
-        if (denied.isPresent()
-                && next.isPresent()
-                && context.notes()
-                        .mayTry(
-                                next.get(),
-                                context.now(),
-                                LEVEL_PAUSE_FACTOR * context.settings().timing().joinRetryNanos())) {
-            redirect.to(next.get(), "another node denies access to this node: " + denied.get());
-        }
-        denied = Optional.empty();
     }
 
     /**

@@ -187,7 +187,7 @@ public final class PartitionMerge implements MembershipListener {
     public void denied(String address, String why, long nowNanos) {
         deniedUntilNanos = nowNanos + WARNING_FACTOR * suspicionNanos;
         denial = "the node at " + address + " denies access to this node (" + why
-                + "): give this node the same 'security' setting and secrets as that node, and restart this node";
+                + "): give both nodes the same 'security' setting and secrets, and check 'security.members'";
         context.statusChanged();
     }
 

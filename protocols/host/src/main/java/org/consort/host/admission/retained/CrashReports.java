@@ -90,6 +90,7 @@ public final class CrashReports implements MembershipListener {
 
     private long nextAnnouncementNanos = Long.MIN_VALUE;
     private long nextRenewalNanos = Long.MIN_VALUE;
+    private int securityVersion;
 
     /**
      * What has to be written.
@@ -415,10 +416,11 @@ public final class CrashReports implements MembershipListener {
 
     /**
      * At every tick of a member: renews the reporter's message now and then, since the certificate that has signed it
-     * may be replaced. Also writes the last view again if that has failed.
+     * may be replaced, and at once when the secrets change. Also writes the last view again if that has failed.
      */
     public void renew(long nowNanos) {
-        if (nowNanos >= nextRenewalNanos) {
+        if (nowNanos >= nextRenewalNanos
+                || securityVersion != context.security().version()) {
             write();
         }
     }
@@ -447,6 +449,7 @@ public final class CrashReports implements MembershipListener {
         changed = false;
         writing = true;
         nextRenewalNanos = context.now() + RENEWAL_NANOS;
+        securityVersion = context.security().version();
         Update update = update(report());
         GroupContext.GroupExecutors executors = context.executors();
         executors.records().execute(() -> {

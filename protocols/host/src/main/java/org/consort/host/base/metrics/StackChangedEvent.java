@@ -11,7 +11,7 @@ import jdk.jfr.Timespan;
 /** The event {@code consort.StackChanged}. */
 @Name("consort.StackChanged")
 @Label("Stack Changed")
-@Description("The group changed its protocol, transport or security level")
+@Description("The group changed its protocol or transport")
 @Category("Consort")
 @StackTrace(false)
 final class StackChangedEvent extends Event {

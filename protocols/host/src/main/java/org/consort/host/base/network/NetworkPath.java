@@ -9,9 +9,9 @@ import org.consort.MemberId;
 import org.consort.spi.transport.ChannelHandler;
 
 /**
- * One transport at a security level, as a member uses it: a channel, and the state of its links. A link, a death or a
- * frame counts only on the path that it belongs to: a member may be reachable over one path and not over another, and a
- * closed port on one proves nothing on the other. Group's thread.
+ * One transport, as a member uses it: a channel, and the state of its links. A link, a death or a frame counts only on
+ * the path that it belongs to: a member may be reachable over one path and not over another, and a closed port on one
+ * proves nothing on the other. Group's thread.
  */
 public final class NetworkPath {
 

@@ -10,12 +10,12 @@ import org.consort.Member;
 /**
  * An address on a transport, as seeds and members write it: {@code main@127.0.0.1:7800}.
  *
- * @param transport name of the transport, or of the network path over it
+ * @param transport name of the transport
  * @param address in that transport's form
  */
 public record TransportAddress(String transport, String address) {
 
-    private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._+:-]{1,200})@(.*)");
+    private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._-]{1,200})@(.*)");
 
     /** Reads an address. One that does not begin with the name of a transport is an address on the default one. */
     public static TransportAddress parse(String text, String byDefault) {

@@ -13,13 +13,11 @@ public final class UpdatableTransport implements Transport {
     private volatile String type;
     private volatile String address;
     private final GroupSecurity security;
-    private final String path;
     private Optional<Transport> present;
     private Optional<UpdatableChannel> open = Optional.empty();
 
-    public UpdatableTransport(Transport transport, GroupSecurity security, String path) {
+    public UpdatableTransport(Transport transport, GroupSecurity security) {
         this.security = security;
-        this.path = path;
         this.type = transport.type();
         this.address = transport.address();
         this.present = Optional.of(transport);
@@ -55,7 +53,7 @@ public final class UpdatableTransport implements Transport {
             throw new IllegalStateException("transport '" + type + "' is being replaced");
         }
         UpdatableChannel channel = new UpdatableChannel(request, handler, this::closed);
-        security.over(present.get(), path).open(request, channel);
+        security.over(present.get()).open(request, channel);
         open = Optional.of(channel);
         return channel;
     }
@@ -78,7 +76,7 @@ public final class UpdatableTransport implements Transport {
         address = next.address();
         present = Optional.of(next);
         if (open.isPresent() && open.get().isAway()) {
-            security.over(next, path).open(open.get().request(), open.get());
+            security.over(next).open(open.get().request(), open.get());
         }
     }
 

@@ -8,11 +8,12 @@ import java.util.Arrays;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.consort.SecurityLevel;
 
 /**
  * Seals the frames of one link, or opens them: AES-GCM with the link's own key and a counter, which is not sent, since
  * a link keeps its frames whole and in order. So a sealed frame is accepted only once, in its place, on its link. At
- * {@link SecurityLevel.Kind#AUTHENTICATED} the frame itself stays readable.
+ * {@link SecurityLevel#AUTHENTICATED} the frame itself stays readable.
  *
  * <p>Works on arrays, for which JVMs have fast instructions. One thread at a time.
  */
@@ -35,9 +36,9 @@ final class FrameCipher {
     private byte[] unsent = new byte[0];
     private long frames;
 
-    FrameCipher(byte[] key, SecurityLevel.Kind kind) {
+    FrameCipher(byte[] key, SecurityLevel level) {
         this.key = new SecretKeySpec(key, "AES");
-        this.encrypts = kind == SecurityLevel.Kind.ENCRYPTED;
+        this.encrypts = level == SecurityLevel.ENCRYPTED;
         try {
             this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
         } catch (GeneralSecurityException e) {

@@ -11,53 +11,74 @@ import java.security.SecureRandom;
 import java.security.Security;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
-import java.util.Objects;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import javax.crypto.KeyAgreement;
 import org.consort.MemberId;
+import org.consort.SecurityLevel;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key exchange of a link: both ends authenticate themselves, and get a key that only this link has. It has fresh
- * nonces of both ends (so that nothing that was recorded can be replayed), ephemeral keys of both (X25519, RFC 7748:
- * whoever learns the secret later can't read what was recorded before), and a proof over the whole transcript. It
- * follows SIGMA (Krawczyk 2003), with the dialling side first to identify itself.
+ * The handshake of a link. The two ends agree on a security level. Above level {@code none}, they then run an ephemeral
+ * Diffie-Hellman exchange (X25519, RFC 7748), which each end authenticates with a MAC of the transcript under a shared
+ * secret. The link's key is derived from the exchanged value, the secret and the transcript. This is Consort's own
+ * design, and has had no outside review.
  *
- * <p>{@code opening = version 1 | nonce 32 | key 44}, {@code challenge = nonce 32 | key 44}, proofs as
- * {@link Credentials} makes them. Thread-safe.
+ * <p>The opening and the challenge are both {@code version 1 | minimum level 1 | level 1 | nonce 32 | public key 44}.
+ * The transcript includes the levels, so an attacker can't change them. An end at level {@code none} sends empty
+ * tokens. Thread-safe.
  */
 final class KeyExchange implements LinkAuthenticator {
 
-    /** Gets the keys of the links that are established. Called on the channel's thread. */
-    interface Keys {
-        /** The link to this member. */
-        void outgoing(MemberId peer, byte[] key);
+    /** Receives the results of handshakes. A key is empty at level {@code none}. */
+    interface Listener {
+        /** A peer has confirmed a handshake of this node, for a link or a greeting. Any thread. */
+        void confirmed(MemberId peer, Protection protection, SecurityLevel peerMinimum);
 
-        /** The link from this member. */
-        void incoming(MemberId peer, byte[] key);
+        /** The link to this peer is up. Channel's thread. */
+        void outgoing(MemberId peer, Protection protection, byte[] key);
+
+        /** The link from this peer is up. Channel's thread. */
+        void incoming(MemberId peer, Protection protection, byte[] key);
     }
 
     static final int KEY_BYTES = 16;
-    private static final byte VERSION = 2;
+    private static final byte VERSION = 3;
+    private static final int HEADER_BYTES = 3;
     private static final int NONCE_BYTES = 32;
     private static final int PUBLIC_BYTES = 44;
     private static final String CURVE = "X25519";
-    private final Credentials credentials;
-    private final Keys keys;
-    /**
-     * Separate from the environment's random numbers: its output does not influence what a run does, and must be
-     * impossible to guess.
-     */
-    private final SecureRandom random = new SecureRandom();
+    private static final String DIALLED = "dialled ";
+    private static final String ACCEPTED = "accepted ";
+    private static final byte[] EMPTY = {};
 
-    /** Before Java 22, the curve is in a module that {@code jlink} leaves out by default. */
-    static boolean isSupported() {
-        return Security.getProviders("KeyAgreement." + CURVE) != null;
+    /** On the wire, a level is its position in this list. */
+    private static final List<SecurityLevel> LEVELS =
+            List.of(SecurityLevel.NONE, SecurityLevel.AUTHENTICATED, SecurityLevel.ENCRYPTED);
+
+    private final Supplier<LinkPolicy> policies;
+    private final Listener listener;
+
+    /** @param policies supplies the policy for each new handshake */
+    KeyExchange(Supplier<LinkPolicy> policies, Listener listener) {
+        this.policies = policies;
+        this.listener = listener;
     }
 
-    KeyExchange(Credentials credentials, Keys keys) {
-        this.credentials = credentials;
-        this.keys = keys;
+    /**
+     * Loads the algorithms, which would stall the group's thread in the first handshake.
+     *
+     * @throws IllegalArgumentException if the curve is missing. Before Java 22, {@code jlink} omits it by default
+     */
+    static void loadAlgorithms() {
+        if (Security.getProviders("KeyAgreement." + CURVE) == null) {
+            throw new IllegalArgumentException("this Java runtime has no X25519, which 'security' needs: add the module"
+                    + " jdk.crypto.ec with --add-modules");
+        }
+        byte[] key = Hkdf.derive(EMPTY, newPair().getPublic().getEncoded(), "", KEY_BYTES);
+        new FrameCipher(key, SecurityLevel.ENCRYPTED).seal(new byte[FrameCipher.TAG_BYTES], 0);
     }
 
     private static KeyPair newPair() {
@@ -66,12 +87,6 @@ final class KeyExchange implements LinkAuthenticator {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM has no " + CURVE, e);
         }
-    }
-
-    private byte[] fresh(byte[] prefix, Ephemeral own) {
-        byte[] nonce = new byte[NONCE_BYTES];
-        random.nextBytes(nonce);
-        return join(prefix, nonce, own.encoded);
     }
 
     private static byte[] join(byte[]... parts) {
@@ -101,24 +116,30 @@ final class KeyExchange implements LinkAuthenticator {
      * The secrets of an exchange, which nobody may learn later. The link keeps the exchange for as long as it is up, so
      * none of them stays in it.
      */
-    private final class Ephemeral {
-        final byte[] encoded;
-        private @Nullable KeyPair pair = newPair();
-        private byte[] secret = new byte[0];
+    private static final class Ephemeral {
+        private @Nullable KeyPair pair;
+        private byte[] secret = EMPTY;
 
-        Ephemeral() {
-            encoded = Objects.requireNonNull(pair).getPublic().getEncoded();
+        /** Generates the key pair, and returns the opening or the challenge. */
+        byte[] begin(SecuritySettings settings) {
+            // Not from the environment, whose random numbers are predictable in a simulation.
+            byte[] nonce = new byte[NONCE_BYTES];
+            new SecureRandom().nextBytes(nonce);
+            byte[] header = {VERSION, (byte) LEVELS.indexOf(settings.minimum()), (byte) LEVELS.indexOf(settings.level())
+            };
+            pair = newPair();
+            return join(header, nonce, pair.getPublic().getEncoded());
         }
 
-        /** Takes the other's public key. */
-        void agree(byte[] from, int at) throws Denied {
+        /** Takes the public key from the peer's opening or challenge. */
+        void agree(byte[] token) throws Denied {
             KeyPair own = pair;
             pair = null;
             if (own == null) {
-                throw new Denied("it sent a second key");
+                throw new Denied("it sent an unexpected challenge");
             }
             try {
-                byte[] other = Arrays.copyOfRange(from, at, at + PUBLIC_BYTES);
+                byte[] other = Arrays.copyOfRange(token, HEADER_BYTES + NONCE_BYTES, token.length);
                 PublicKey key = KeyFactory.getInstance(CURVE).generatePublic(new X509EncodedKeySpec(other));
                 KeyAgreement agreement = KeyAgreement.getInstance(CURVE);
                 agreement.init(own.getPrivate());
@@ -130,16 +151,16 @@ final class KeyExchange implements LinkAuthenticator {
         }
 
         /** Derives the link's key from the transcript. */
-        void derive(byte[] transcript) {
-            byte[] material = join(secret, credentials.secret());
-            replace(Hkdf.derive(transcript, material, "consort link " + credentials.path(), KEY_BYTES));
+        void derive(String group, Secret shared, byte[] transcript) {
+            byte[] material = join(secret, shared.bytes());
+            replace(Hkdf.derive(transcript, material, "consort link " + group, KEY_BYTES));
             Arrays.fill(material, (byte) 0);
         }
 
         /** The link's key; it can be taken only once. */
         byte[] take() {
             byte[] key = secret;
-            secret = new byte[0];
+            secret = EMPTY;
             return key;
         }
 
@@ -149,26 +170,52 @@ final class KeyExchange implements LinkAuthenticator {
         }
     }
 
+    /** The levels that a peer accepts. */
+    private record Levels(SecurityLevel minimum, SecurityLevel level) {
+
+        static final Levels NONE = new Levels(SecurityLevel.NONE, SecurityLevel.NONE);
+
+        /** Checks the form of an opening or a challenge that is not empty, and reads its levels. */
+        static Levels of(byte[] token) throws Denied {
+            if (token.length != HEADER_BYTES + NONCE_BYTES + PUBLIC_BYTES || token[0] != VERSION) {
+                throw new Denied("it uses a different handshake");
+            }
+            int minimum = Byte.toUnsignedInt(token[1]);
+            int level = Byte.toUnsignedInt(token[2]);
+            if (level == 0 || level >= LEVELS.size() || minimum > level) {
+                throw new Denied("it sent invalid security levels");
+            }
+            return new Levels(LEVELS.get(minimum), LEVELS.get(level));
+        }
+    }
+
     @Override
     public Dialled dial() {
-        return new Dialling();
+        return new Dialling(policies.get());
     }
 
     @Override
     public Accepted accept(byte[] opening) throws Denied {
-        if (opening.length != 1 + NONCE_BYTES + PUBLIC_BYTES || opening[0] != VERSION) {
-            throw new Denied("it uses a different handshake");
-        }
-        return new Accepting(opening);
+        LinkPolicy policy = policies.get();
+        Levels peer = opening.length == 0 ? Levels.NONE : Levels.of(opening);
+        return new Accepting(policy, policy.negotiate(peer.minimum(), peer.level()), opening);
     }
 
-    private static final String DIALLED = "dialled ";
-    private static final String ACCEPTED = "accepted ";
-
     private final class Dialling implements Dialled {
+        private final LinkPolicy policy;
         private final Ephemeral own = new Ephemeral();
-        private final byte[] opening = fresh(new byte[] {VERSION}, own);
-        private byte[] proofDigest = new byte[0];
+        private final byte[] opening;
+
+        /** A peer that responds without a challenge is at level {@code none}. */
+        private Levels peerLevels = Levels.NONE;
+
+        private byte[] proofDigest = EMPTY;
+        private Protection protection = Protection.NONE;
+
+        Dialling(LinkPolicy policy) {
+            this.policy = policy;
+            this.opening = policy.settings().level() == SecurityLevel.NONE ? EMPTY : own.begin(policy.settings());
+        }
 
         @Override
         public byte[] opening() {
@@ -177,43 +224,50 @@ final class KeyExchange implements LinkAuthenticator {
 
         @Override
         public byte[] proof(byte[] hello, byte[] challenge) throws Denied {
-            if (challenge.length != NONCE_BYTES + PUBLIC_BYTES) {
-                throw new Denied("it sent a challenge of " + challenge.length + " bytes");
-            }
-            if (proofDigest.length > 0) {
-                throw new Denied("it sent a second challenge");
-            }
-            own.agree(challenge, NONCE_BYTES);
+            peerLevels = Levels.of(challenge);
+            own.agree(challenge);
             byte[] transcript = digest(opening, hello, challenge);
-            byte[] proof = credentials.prove(DIALLED, transcript);
+            byte[] proof = policy.keyring().primary().prove(policy.group(), DIALLED, transcript);
             proofDigest = digest(transcript, proof);
             return proof;
         }
 
         @Override
         public void checkConfirmation(MemberId who, byte[] answer, byte[] confirmation) throws Denied {
-            if (proofDigest.length == 0) {
-                throw new Denied("it answered without being challenged");
+            SecurityLevel level = policy.negotiate(peerLevels.minimum(), peerLevels.level());
+            if (level != SecurityLevel.NONE) {
+                Secret secret = policy.keyring().primary();
+                byte[] transcript = digest(proofDigest, answer);
+                if (!secret.verifies(policy.group(), ACCEPTED, transcript, confirmation)) {
+                    throw new Denied("it does not know the secret");
+                }
+                own.derive(policy.group(), secret, transcript);
+                protection = new Protection(level, Optional.of(secret));
             }
-            byte[] transcript = digest(proofDigest, answer);
-            credentials.check(who.name(), ACCEPTED, transcript, confirmation);
-            own.derive(transcript);
+            policy.requireListed(who);
+            listener.confirmed(who, protection, peerLevels.minimum());
         }
 
         @Override
         public void established(MemberId peer) {
-            keys.outgoing(peer, own.take());
+            listener.outgoing(peer, protection, own.take());
         }
     }
 
     private final class Accepting implements Accepted {
+        private final LinkPolicy policy;
+        private final SecurityLevel level;
         private final Ephemeral own = new Ephemeral();
         private final byte[] opening;
-        private final byte[] challenge = fresh(new byte[0], own);
-        private byte[] proofDigest = new byte[0];
+        private final byte[] challenge;
+        private byte[] proofDigest = EMPTY;
+        private Protection protection = Protection.NONE;
 
-        Accepting(byte[] opening) {
+        Accepting(LinkPolicy policy, SecurityLevel level, byte[] opening) {
+            this.policy = policy;
+            this.level = level;
             this.opening = opening.clone();
+            this.challenge = level == SecurityLevel.NONE ? EMPTY : own.begin(policy.settings());
         }
 
         @Override
@@ -223,22 +277,29 @@ final class KeyExchange implements LinkAuthenticator {
 
         @Override
         public void checkProof(MemberId from, byte[] hello, byte[] proof) throws Denied {
-            byte[] transcript = digest(opening, hello, challenge);
-            credentials.check(from.name(), DIALLED, transcript, proof);
-            own.agree(opening, 1 + NONCE_BYTES);
-            proofDigest = digest(transcript, proof);
+            if (level != SecurityLevel.NONE) {
+                byte[] transcript = digest(opening, hello, challenge);
+                protection = new Protection(level, Optional.of(policy.verify(DIALLED, transcript, proof)));
+                own.agree(opening);
+                proofDigest = digest(transcript, proof);
+            }
+            policy.requireListed(from);
         }
 
         @Override
         public byte[] confirmation(byte[] answer) {
+            if (level == SecurityLevel.NONE) {
+                return EMPTY;
+            }
+            Secret secret = protection.secret().orElseThrow();
             byte[] transcript = digest(proofDigest, answer);
-            own.derive(transcript);
-            return credentials.prove(ACCEPTED, transcript);
+            own.derive(policy.group(), secret, transcript);
+            return secret.prove(policy.group(), ACCEPTED, transcript);
         }
 
         @Override
         public void established(MemberId peer) {
-            keys.incoming(peer, own.take());
+            listener.incoming(peer, protection, own.take());
         }
     }
 }

@@ -1,13 +1,17 @@
 package org.consort.host.base.security;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
 import org.consort.MemberId;
+import org.consort.SecurityLevel;
+import org.consort.SecurityStatus;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
@@ -20,59 +24,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The security stage of one channel: seals outgoing frames, opens incoming ones, and closes a link on which a frame
- * fails authentication. On the channel's thread.
+ * The security stage of one channel: seals outgoing frames, opens incoming frames, and closes a link on which a frame
+ * fails authentication. On the channel's thread, unless a method says otherwise.
+ *
+ * <p>The {@link LinkPolicy} may change while links are up. A link that the policy no longer permits carries no further
+ * frame, and is closed. A link that is permitted, but lacks the preferred level or secret, is replaced only after a
+ * greeting has shown that the peer accepts the new handshake. So a peer that gets a new secret late is not cut off.
  */
-final class SecureChannel extends ForwardingChannelHandler implements Channel, KeyExchange.Keys {
+final class SecureChannel extends ForwardingChannelHandler implements Channel, KeyExchange.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(SecureChannel.class);
+    private static final String REVOKED = "this node no longer accepts the link's security level or secret";
 
+    private final GroupSecurity security;
+    private final String transport;
     private final ChannelRequest request;
-    private final SecurityLevel level;
-    private final Credentials credentials;
-    private final Map<MemberId, SecureLink> outgoing = new HashMap<>();
-    private final Map<MemberId, FrameCipher> incoming = new HashMap<>();
+    private final Map<MemberId, Destination> destinations = new ConcurrentHashMap<>();
+    private final Map<MemberId, SecureLink> outgoing = new ConcurrentHashMap<>();
+    private final Map<MemberId, SecureLink> incoming = new ConcurrentHashMap<>();
+
+    /** The peers that this stage is greeting, by address. The handler does not see the answers. */
+    private final Map<String, MemberId> probes = new HashMap<>();
+
     private final Frame sealed = new Frame();
     private final CipherBuffers buffers = new CipherBuffers();
-    private final Runnable forged;
     private byte[] scratch = new byte[0];
     private boolean warned;
+    private boolean isClosed;
     private @Nullable Channel inner;
 
-    /** @param forged called when a frame fails authentication, or a crash report has no valid signature */
-    SecureChannel(
-            ChannelRequest request,
-            SecurityLevel level,
-            Credentials credentials,
-            ChannelHandler handler,
-            Runnable forged) {
+    /** @param transport the type of the transport */
+    SecureChannel(GroupSecurity security, String transport, ChannelRequest request, ChannelHandler handler) {
         super(handler);
+        this.security = security;
+        this.transport = transport;
         this.request = request;
-        this.level = level;
-        this.credentials = credentials;
-        this.forged = forged;
     }
 
-    /** A link to a member: its cipher, and the one sealed frame that the link had no room for. */
-    private static final class SecureLink {
-        final FrameCipher cipher;
-
-        @Nullable
-        Slab waiting;
-
-        int length;
-
-        SecureLink(FrameCipher cipher) {
-            this.cipher = cipher;
-        }
-
-        void drop() {
-            Slab last = waiting;
-            waiting = null;
-            if (last != null) {
-                last.release();
-            }
-        }
+    /** A peer to which the channel keeps a link, and the result of the last handshake with it. */
+    private static final class Destination {
+        String address = "";
+        volatile Protection available = Protection.NONE;
+        volatile boolean acceptsNone;
+        volatile boolean hasDeniedProbe;
     }
 
     /** Sets the channel that this one secures. */
@@ -85,23 +79,135 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         return Objects.requireNonNull(inner, "the channel is used before it is open");
     }
 
-    // ---- the keys
+    // ---- handshakes
 
     @Override
-    public void outgoing(MemberId peer, byte[] key) {
+    public void confirmed(MemberId peer, Protection protection, SecurityLevel peerMinimum) {
+        Destination destination = destinations.get(peer);
+        if (destination != null) {
+            destination.available = protection;
+            destination.acceptsNone = peerMinimum == SecurityLevel.NONE;
+            destination.hasDeniedProbe = false;
+        }
+    }
+
+    @Override
+    public void outgoing(MemberId peer, Protection protection, byte[] key) {
         giveUp(peer);
-        outgoing.put(peer, new SecureLink(cipher(key)));
+        outgoing.put(peer, new SecureLink(peer, protection, key));
     }
 
     @Override
-    public void incoming(MemberId peer, byte[] key) {
-        incoming.put(peer, cipher(key));
+    public void incoming(MemberId peer, Protection protection, byte[] key) {
+        incoming.put(peer, new SecureLink(peer, protection, key));
     }
 
-    private FrameCipher cipher(byte[] key) {
-        FrameCipher cipher = new FrameCipher(key, level.kind());
-        Arrays.fill(key, (byte) 0);
-        return cipher;
+    @Override
+    public void linkUp(MemberId peer) {
+        outgoing.computeIfAbsent(peer, SecureLink::unprotected);
+        next.linkUp(peer);
+    }
+
+    @Override
+    public void inboundUp(MemberId peer) {
+        incoming.computeIfAbsent(peer, SecureLink::unprotected);
+        next.inboundUp(peer);
+    }
+
+    // ---- changes of the policy
+
+    /** Has the channel's thread compare the links with the policy. Any thread. */
+    void reconcileSoon() {
+        try {
+            thread().execute(this::reconcile);
+        } catch (RejectedExecutionException transportClosed) {
+            security.closed(this);
+        }
+    }
+
+    private void reconcile() {
+        LinkPolicy policy = security.policy();
+        incoming.forEach((peer, link) -> {
+            if (!link.isPermittedBy(policy)) {
+                inner().cut(peer, REVOKED);
+            }
+        });
+        destinations.forEach((peer, destination) -> {
+            SecureLink link = outgoing.get(peer);
+            if (link != null && !link.isPermittedBy(policy)) {
+                redial(peer, destination, REVOKED);
+            } else if (link == null || link.protection.equals(policy.preferred()) && !destination.acceptsNone) {
+                destination.hasDeniedProbe = false;
+            } else if (probes.putIfAbsent(destination.address, peer) == null) {
+                inner().greet(destination.address);
+            }
+        });
+    }
+
+    @Override
+    public void greeted(String address, MemberId peer) {
+        if (probes.remove(address) == null) {
+            next.greeted(address, peer);
+            return;
+        }
+        Destination destination = destinations.get(peer);
+        SecureLink link = outgoing.get(peer);
+        if (destination != null && link != null && !link.protection.equals(destination.available)) {
+            redial(peer, destination, "the link changes its security level or secret");
+        }
+    }
+
+    @Override
+    public void refused(String address, ConnectFailure failure, String why) {
+        MemberId probed = probes.remove(address);
+        if (probed == null) {
+            next.refused(address, failure, why);
+            return;
+        }
+        Destination destination = destinations.get(probed);
+        if (destination != null) {
+            destination.hasDeniedProbe = failure == ConnectFailure.DENIED;
+        }
+    }
+
+    private void redial(MemberId peer, Destination destination, String why) {
+        LOG.info("group={} transport={} member={} is dialled again: {}", request.group(), transport, peer, why);
+        inner().disconnect(peer);
+        inner().connect(peer, destination.address);
+        linkDown(peer, why);
+    }
+
+    // ---- the status; any thread
+
+    /** The links that may carry frames under this policy. */
+    Stream<SecurityStatus.Link> links(LinkPolicy policy) {
+        return Stream.concat(links(policy, true), links(policy, false));
+    }
+
+    private Stream<SecurityStatus.Link> links(LinkPolicy policy, boolean isOutgoing) {
+        Stream.Builder<SecurityStatus.Link> all = Stream.builder();
+        (isOutgoing ? outgoing : incoming).forEach((peer, link) -> {
+            if (policy.permits(peer, link.protection)) {
+                String secret = link.protection
+                        .secret()
+                        .flatMap(policy.keyring()::nameOf)
+                        .orElse("");
+                all.add(new SecurityStatus.Link(peer, transport, isOutgoing, link.protection.level(), secret));
+            }
+        });
+        return all.build();
+    }
+
+    /** Whether some peer accepted level {@code none} at its last handshake with this node. */
+    boolean hasUnprotectedPeer() {
+        return destinations.values().stream().anyMatch(destination -> destination.acceptsNone);
+    }
+
+    /** The names of the peers whose links can't be replaced, because they deny a new handshake. */
+    Stream<String> denyingPeers() {
+        return destinations.entrySet().stream()
+                .filter(each -> each.getValue().hasDeniedProbe)
+                .map(each -> each.getKey().name());
     }
 
     // ---- out
@@ -109,8 +215,8 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     @Override
     public Offer offer(MemberId to, Frame frame) {
         SecureLink link = outgoing.get(to);
-        if (link == null) {
-            return inner().offer(to, sealed.clear());
+        if (link == null || !link.isPermittedBy(security.policy())) {
+            return isClosed ? Offer.CLOSED : Offer.UNREACHABLE;
         }
         if (link.waiting != null) {
             return Offer.BUSY;
@@ -121,6 +227,9 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
             throw new IllegalArgumentException("a frame of " + length + " bytes; group '" + request.group()
                     + "' opened this channel for at most " + request.frameLimitBytes());
         }
+        if (link.cipher == null) {
+            return inner().offer(to, frame);
+        }
         byte[] bytes = scratch(length + FrameCipher.TAG_BYTES);
         frame.writeTo(ByteBuffer.wrap(bytes));
         link.cipher.seal(bytes, length);
@@ -130,7 +239,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         if (offer == Offer.BUSY) {
             // No number is used twice, so the frame that has it must be the next one sent.
             link.waiting = slab;
-            link.length = length + FrameCipher.TAG_BYTES;
+            link.waitingLength = length + FrameCipher.TAG_BYTES;
             return Offer.ACCEPTED;
         }
         slab.release();
@@ -146,7 +255,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     private void giveUp(MemberId to) {
         SecureLink link = outgoing.remove(to);
         if (link != null) {
-            link.drop();
+            link.releaseWaiting();
         }
     }
 
@@ -164,6 +273,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
 
     @Override
     public void connect(MemberId peer, String address) {
+        destinations.computeIfAbsent(peer, unknown -> new Destination()).address = address;
         inner().connect(peer, address);
     }
 
@@ -174,6 +284,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
 
     @Override
     public void disconnect(MemberId peer) {
+        destinations.remove(peer);
         giveUp(peer);
         inner().disconnect(peer);
     }
@@ -186,7 +297,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     @Override
     public boolean isWritable(MemberId to) {
         SecureLink link = outgoing.get(to);
-        return link != null && link.waiting == null && inner().isWritable(to);
+        return link != null && link.waiting == null && link.isPermittedBy(security.policy()) && inner().isWritable(to);
     }
 
     @Override
@@ -195,13 +306,16 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
             throw new IllegalArgumentException(
                     "a crash report of " + content.length + " bytes; at most " + REPORT_LIMIT_BYTES);
         }
-        return inner().crashReport(SignedReport.sign(credentials, request.self(), content));
+        return inner().crashReport(SignedReport.sign(security.policy(), request.self(), content));
     }
 
     @Override
     public void close() {
-        outgoing.values().forEach(SecureLink::drop);
+        outgoing.values().forEach(SecureLink::releaseWaiting);
         outgoing.clear();
+        incoming.clear();
+        isClosed = true;
+        security.closed(this);
         inner().close();
     }
 
@@ -214,16 +328,20 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
 
     @Override
     public void frame(MemberId from, Slab slab, int offset, int length) {
-        FrameCipher cipher = incoming.get(from);
-        if (cipher == null) {
+        SecureLink link = incoming.get(from);
+        if (link == null || !link.isPermittedBy(security.policy())) {
+            return;
+        }
+        if (link.cipher == null) {
+            next.frame(from, slab, offset, length);
             return;
         }
         byte[] bytes = scratch(length);
         slab.bytes().get(offset, bytes, 0, length);
-        if (!cipher.open(bytes, length)) {
+        if (!link.cipher.open(bytes, length)) {
             // Either the frame was changed, or one before it is missing: nothing that follows can be opened.
             incoming.remove(from);
-            forged.run();
+            security.countForgery();
             LOG.warn(
                     "CONSORT-H801 group={} a frame of {} bytes from {} failed authentication: the link is closed",
                     request.group(),
@@ -233,7 +351,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
             return;
         }
         int frame = length - FrameCipher.TAG_BYTES;
-        if (level.kind() == SecurityLevel.Kind.ENCRYPTED) {
+        if (link.protection.level() == SecurityLevel.ENCRYPTED) {
             slab.bytes().put(offset, bytes, 0, frame);
         }
         next.frame(from, slab, offset, frame);
@@ -241,7 +359,14 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
 
     @Override
     public void opened(Channel channel) {
-        next.opened(over(channel));
+        security.opened(over(channel));
+        next.opened(this);
+    }
+
+    @Override
+    public void threadLost() {
+        security.closed(this);
+        next.threadLost();
     }
 
     @Override
@@ -261,10 +386,10 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         SecureLink link = outgoing.get(peer);
         Slab waiting = link == null ? null : link.waiting;
         if (link != null && waiting != null) {
-            if (send(peer, waiting, link.length) == Offer.BUSY) {
+            if (!link.isPermittedBy(security.policy()) || send(peer, waiting, link.waitingLength) == Offer.BUSY) {
                 return;
             }
-            link.drop();
+            link.releaseWaiting();
         }
         next.writable(peer);
     }
@@ -273,9 +398,9 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     public void reported(MemberId peer, byte[] signed) {
         byte[] content;
         try {
-            content = SignedReport.verify(credentials, peer, signed);
+            content = SignedReport.verify(security.policy(), peer, signed);
         } catch (LinkAuthenticator.Denied e) {
-            forged.run();
+            security.countForgery();
             if (!warned) {
                 // Once: anybody who can reach the port can cause this. The counter has the number.
                 warned = true;

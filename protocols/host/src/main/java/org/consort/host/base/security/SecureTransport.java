@@ -7,22 +7,15 @@ import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 
-/**
- * A transport at a security level, for one group: it uses the same port, but separate links, on which every frame is
- * sealed.
- */
-public final class SecureTransport implements Transport {
+/** A transport as one group uses it: each channel has a {@link SecureChannel} in front of it. */
+final class SecureTransport implements Transport {
 
     private final Transport open;
-    private final SecurityLevel level;
-    private final Credentials credentials;
-    private final Runnable forged;
+    private final GroupSecurity security;
 
-    SecureTransport(Transport open, SecurityLevel level, Credentials credentials, Runnable forged) {
+    SecureTransport(Transport open, GroupSecurity security) {
         this.open = open;
-        this.level = level;
-        this.credentials = credentials;
-        this.forged = forged;
+        this.security = security;
     }
 
     @Override
@@ -37,10 +30,10 @@ public final class SecureTransport implements Transport {
 
     @Override
     public Channel open(ChannelRequest request, ChannelHandler handler) {
-        SecureChannel channel = new SecureChannel(request, level, credentials, handler, forged);
-        KeyExchange guard = new KeyExchange(credentials, channel);
+        SecureChannel channel = new SecureChannel(security, type(), request, handler);
+        KeyExchange guard = new KeyExchange(security::policy, channel);
         ChannelRequest guarded = new ChannelRequest(
-                request.group() + ChannelRequest.LEVEL_MARK + level,
+                request.group(),
                 request.self(),
                 request.frameLimitBytes() + FrameCipher.TAG_BYTES,
                 request.probeNanos(),

@@ -1,26 +1,23 @@
 package org.consort.host.base.security;
 
 import java.util.List;
+import org.consort.SecurityLevel;
 import org.consort.spi.Settings;
 
 /**
- * A group's security settings. {@code docs/operations/security-levels.md} explains each setting.
+ * A group's security settings at one node. {@code docs/operations/security-levels.md} explains each setting.
  *
- * @param level the level that a founder starts with, as text
+ * @param level the level of a link if the peer supports it
+ * @param minimum the weakest level that this node accepts; weaker than {@code level} only during a transition
  * @param secrets the file of secrets; empty if there is none
- * @param keystore the file with this node's private key and certificates; empty if there is none
- * @param truststore the file with the trusted certificates
- * @param password the file with the password of both
- * @param members names of the allowed members; empty to allow every authenticated node
- * @param operators names of those that may change the stack; empty for all members
+ * @param members names of the allowed members; empty to allow every name
+ * @param operators names of the members that may change the stack; empty for all members
  * @param unprotected whether the group may be on a port that other machines reach, without protection
  */
 public record SecuritySettings(
-        String level,
+        SecurityLevel level,
+        SecurityLevel minimum,
         String secrets,
-        String keystore,
-        String truststore,
-        String password,
         List<String> members,
         List<String> operators,
         boolean unprotected) {
@@ -29,9 +26,7 @@ public record SecuritySettings(
     public static final List<String> KNOWN = List.of(
             "security",
             "security.secrets",
-            "security.keystore",
-            "security.truststore",
-            "security.password",
+            "security.transition",
             "security.members",
             "security.operators",
             "security.unprotected");
@@ -39,25 +34,46 @@ public record SecuritySettings(
     /**
      * Reads the settings.
      *
-     * @throws IllegalArgumentException if they contradict each other
+     * @throws IllegalArgumentException if a setting is invalid, or the settings contradict each other
      */
     public static SecuritySettings of(Settings settings) {
-        SecuritySettings read = new SecuritySettings(
-                settings.text("security", "none"),
-                settings.text("security.secrets", ""),
-                settings.text("security.keystore", ""),
-                settings.text("security.truststore", ""),
-                settings.text("security.password", ""),
+        for (String name : List.of("keystore", "truststore", "password")) {
+            if (settings.values().containsKey("security." + name)) {
+                throw new IllegalArgumentException("there is no setting 'security." + name
+                        + "', because certificates belong to TLS: set 'tls." + name + "' for the TCP transport");
+            }
+        }
+        SecurityLevel level = settings.choice("security", SecurityLevel.NONE);
+        SecurityLevel minimum = settings.choice("security.transition", level);
+        if (settings.values().containsKey("security.transition") && !minimum.isWeakerThan(level)) {
+            throw new IllegalArgumentException("security.transition=" + minimum + " is not weaker than security="
+                    + level + ": set it to the weaker level that other members still use, or remove it");
+        }
+        String secrets = settings.text("security.secrets", "");
+        if (level != SecurityLevel.NONE && secrets.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "security=" + level + " needs a secret: set 'security.secrets' to a file of lines NAME = SECRET");
+        }
+        return new SecuritySettings(
+                level,
+                minimum,
+                secrets,
                 Settings.items(settings.text("security.members", "")),
                 Settings.items(settings.text("security.operators", "")),
                 settings.flag("security.unprotected", false));
-        SecurityLevel.parse(read.level);
-        boolean some = !read.keystore.isEmpty() || !read.truststore.isEmpty() || !read.password.isEmpty();
-        if (some && (read.keystore.isEmpty() || read.truststore.isEmpty() || read.password.isEmpty())) {
-            throw new IllegalArgumentException(
-                    "set either all or none of security.keystore, security.truststore and security.password (the file"
-                            + " with the password of both stores)");
-        }
-        return read;
+    }
+
+    /**
+     * Whether a member can change to the next settings without a rejoin. They must allow nothing new, because the
+     * member's transports were checked against the present settings. They must also accept the present level, because
+     * the member would otherwise be cut off without having left the group.
+     */
+    boolean canTightenTo(SecuritySettings next) {
+        return !next.level.isWeakerThan(level)
+                && !next.minimum.isWeakerThan(minimum)
+                && !level.isWeakerThan(next.minimum)
+                && (next.unprotected == unprotected || next.minimum != SecurityLevel.NONE)
+                && next.members.equals(members)
+                && next.operators.equals(operators);
     }
 }

@@ -3,12 +3,13 @@ package org.consort.host.base.security;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.consort.MemberId;
+import org.consort.SecurityLevel;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
- * The content of a crash report with a proof that the member itself has written it: {@code length of the content 2 |
- * content | proof}. A member signs its report while it runs, so there is no challenge, and a report can be repeated.
- * That does no harm, since it names one incarnation.
+ * The content of a crash report with a proof that its author knows a secret of the group: {@code length of the content
+ * 2 | content | proof}. A member signs its report while it runs, so there is no challenge, and a report can be
+ * repeated. That does no harm, since it names one incarnation. At level {@code none}, the proof is empty.
  */
 final class SignedReport {
 
@@ -17,8 +18,11 @@ final class SignedReport {
     private SignedReport() {}
 
     /** Adds the proof to the content of this member's report. */
-    static byte[] sign(Credentials credentials, MemberId self, byte[] content) {
-        byte[] proof = credentials.prove(ROLE, transcript(self, content));
+    static byte[] sign(LinkPolicy policy, MemberId self, byte[] content) {
+        byte[] proof = policy.preferred()
+                .secret()
+                .map(secret -> secret.prove(policy.group(), ROLE, transcript(self, content)))
+                .orElse(new byte[0]);
         return ByteBuffer.allocate(Short.BYTES + content.length + proof.length)
                 .putShort((short) content.length)
                 .put(content)
@@ -29,9 +33,9 @@ final class SignedReport {
     /**
      * Returns the content of a report.
      *
-     * @throws Denied if this member has not signed it
+     * @throws Denied if this node requires a proof, and the proof is not valid
      */
-    static byte[] verify(Credentials credentials, MemberId member, byte[] signed) throws Denied {
+    static byte[] verify(LinkPolicy policy, MemberId member, byte[] signed) throws Denied {
         ByteBuffer in = ByteBuffer.wrap(signed);
         int length = in.remaining() < Short.BYTES ? Integer.MAX_VALUE : in.getShort() & 0xffff;
         if (length > in.remaining()) {
@@ -41,7 +45,10 @@ final class SignedReport {
         in.get(content);
         byte[] proof = new byte[in.remaining()];
         in.get(proof);
-        credentials.check(member.name(), ROLE, transcript(member, content), proof);
+        if (policy.settings().minimum() != SecurityLevel.NONE) {
+            policy.verify(ROLE, transcript(member, content), proof);
+        }
+        policy.requireListed(member);
         return content;
     }
 

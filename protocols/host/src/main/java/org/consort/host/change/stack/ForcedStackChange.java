@@ -155,13 +155,13 @@ public final class ForcedStackChange {
             settle(outcome, refused("this node is already forcing another change; wait for its outcome"));
             return;
         }
-        ProtocolStack stack = context.security().inner(wanted, currentTransport());
+        ProtocolStack stack = wanted.transport().isEmpty() ? wanted.over(currentTransport()) : wanted;
         if (!stack.transport().equals(currentTransport())) {
             settle(
                     outcome,
-                    refused("a forced change keeps the transport and its security level, which are '"
+                    refused("a forced change keeps the transport, which is '"
                             + currentTransport()
-                            + "': force the protocol first, then change those without force"));
+                            + "': force the protocol first, then change the transport without force"));
             return;
         }
         Optional<String> running = replicas.otherRunningGroup().filter(name -> how == Force.IF_BLOCKED);

@@ -17,7 +17,6 @@ import org.consort.host.base.metrics.GroupCounters.Count;
 import org.consort.host.base.metrics.PauseMeter;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.security.GroupSecurity;
-import org.consort.host.base.security.SecurityLevel;
 import org.consort.host.base.wire.Entries;
 import org.consort.host.base.wire.StackEntry;
 import org.consort.host.change.stack.TransportMigration.Readiness;
@@ -137,7 +136,7 @@ public final class StackChange implements MembershipListener {
                             Outcome.Reason.BLOCKED, "the group can't decide on a change: " + stopped));
             return;
         }
-        ProtocolStack stack = context.security().inner(wanted, state.mainPath().transport);
+        ProtocolStack stack = wanted.transport().isEmpty() ? wanted.over(state.mainPath().transport) : wanted;
         Optional<String> clash = state.refusal(stack, state.view());
         if (clash.isPresent()) {
             settle(
@@ -196,11 +195,7 @@ public final class StackChange implements MembershipListener {
                     index,
                     origin.id(),
                     proposal.stack());
-            Optional<String> flaw =
-                    SecurityLevel.validationError(proposal.stack().transport());
-            decision = flaw.isPresent()
-                    ? StackVote.refusal(proposal.token(), flaw.get())
-                    : vote.proposed(proposal, origin.name(), state.namedStack());
+            decision = vote.proposed(proposal, origin.name(), state.namedStack());
             if (decision.isEmpty()) {
                 pauses.proposed(context.now());
                 answer(state.view());

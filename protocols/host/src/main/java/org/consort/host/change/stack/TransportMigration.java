@@ -12,7 +12,6 @@ import org.consort.Member;
 import org.consort.Outcome;
 import org.consort.View;
 import org.consort.host.base.network.NetworkPath;
-import org.consort.host.base.security.SecurityLevel;
 import org.consort.host.base.wire.StackEntry;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.epochs.StackVote;
@@ -90,10 +89,8 @@ final class TransportMigration {
         to = transport;
         paths.setMigrationTarget(to);
         if (!context.modules().hasTransport(to)) {
-            failure = Optional.of("it has no transport '" + SecurityLevel.transport(to) + "', only "
-                    + new TreeSet<>(context.modules()
-                            .openTransports(SecurityLevel.security(to))
-                            .keySet())
+            failure = Optional.of("it has no transport '" + to + "', only "
+                    + new TreeSet<>(context.modules().openTransports().keySet())
                     + ": configure one with that name there");
             return;
         }

@@ -313,36 +313,24 @@ public final class BundleUpdates {
         return back;
     }
 
-    /**
-     * A group may have several network paths over one transport, at different security levels: the one that it runs on,
-     * and those that it ran on before.
-     */
     private CompletableFuture<Boolean> transportRemoving(Transport transport) {
-        List<UpdatableTransport> transports = groupContext.modules().transportsOf(transport);
-        List<UpdatableTransport> needed =
-                transports.stream().filter(this::isNeeded).toList();
-        if (!needed.isEmpty() && groupContext.settings().replaceNanos() == 0) {
-            return CompletableFuture.completedFuture(false);
-        }
-        CompletableFuture<?>[] aside = transports.stream()
-                .filter(replaceableTransport -> !needed.contains(replaceableTransport))
-                .map(BundleUpdates::suspendUnused)
-                .toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(aside).thenCombine(leave(needed), (done, may) -> may);
+        return groupContext
+                .modules()
+                .transportOf(transport)
+                .map(used -> isNeeded(used) ? leave(used) : suspendUnused(used).thenApply(done -> true))
+                .orElseGet(() -> CompletableFuture.completedFuture(true));
     }
 
-    private CompletableFuture<Boolean> leave(List<UpdatableTransport> needed) {
-        if (needed.isEmpty()) {
-            return CompletableFuture.completedFuture(true);
+    private CompletableFuture<Boolean> leave(UpdatableTransport needed) {
+        if (groupContext.settings().replaceNanos() == 0) {
+            return CompletableFuture.completedFuture(false);
         }
-        needed.forEach(UpdatableTransport::leave);
+        needed.leave();
         startTimeout(TRANSPORT);
         CompletableFuture<Boolean> gone = new CompletableFuture<>();
-        List<UpdatableChannel> channels = needed.stream()
-                .flatMap(transport -> transport.channel().stream())
-                .toList();
-        if (channels.isEmpty()
-                || !runInMember((member, done) -> member.transport().removing(channels, done), gone)) {
+        Optional<UpdatableChannel> channel = needed.channel();
+        if (channel.isEmpty()
+                || !runInMember((member, done) -> member.transport().removing(channel.get(), done), gone)) {
             gone.complete(true);
         }
         return gone.whenComplete((may, failure) -> limitPause());
@@ -384,24 +372,24 @@ public final class BundleUpdates {
     }
 
     private CompletableFuture<Boolean> transportAdded(Transport transport) {
-        List<UpdatableTransport> transports = groupContext.modules().transportsFor(transport);
-        if (transports.isEmpty()) {
+        Optional<UpdatableTransport> found = groupContext.modules().transportFor(transport);
+        if (found.isEmpty()) {
             return CompletableFuture.completedFuture(true);
         }
-        UpdatableTransport any = transports.get(0);
-        if (!any.isCompatibleWith(transport)) {
+        UpdatableTransport waiting = found.get();
+        if (!waiting.isCompatibleWith(transport)) {
             LOG.warn(
                     "CONSORT-H608 group={} transport={} has a new address, {} instead of {}: this node rejoins with its state",
                     groupContext.requestedSettings().name(),
-                    any.type(),
+                    waiting.type(),
                     transport.address(),
-                    any.address());
+                    waiting.address());
             return renew("its transport has a new address").thenApply(ended -> {
-                enter(transports, transport);
+                enter(waiting, transport);
                 return true;
             });
         }
-        enter(transports, transport);
+        enter(waiting, transport);
 
         CompletableFuture<Boolean> back = new CompletableFuture<>();
         BiConsumer<Running, CompletableFuture<Boolean>> goOn = (member, done) -> {
@@ -414,9 +402,9 @@ public final class BundleUpdates {
         return back;
     }
 
-    private void enter(List<UpdatableTransport> transports, Transport next) {
+    private void enter(UpdatableTransport waiting, Transport next) {
         cancelTimeout(TRANSPORT);
-        transports.forEach(transport -> transport.enter(next));
+        waiting.enter(next);
     }
 
     /** Ends the current member, which retains its state for the next one. Completes when it has ended. */

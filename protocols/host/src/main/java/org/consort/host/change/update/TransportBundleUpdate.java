@@ -1,7 +1,6 @@
 package org.consort.host.change.update;
 
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +39,7 @@ public final class TransportBundleUpdate {
     private final FailureDetector detector;
     private final Set<MemberId> acknowledgedBy = new HashSet<>();
     private Optional<CompletableFuture<Boolean>> removal = Optional.empty();
-    private List<UpdatableChannel> channels = List.of();
+    private Optional<UpdatableChannel> channel = Optional.empty();
     private boolean wasAway;
     private long token;
 
@@ -62,16 +61,16 @@ public final class TransportBundleUpdate {
     /**
      * The transport is about to be removed.
      *
-     * @param over the channels that the group runs on, or this member runs on
+     * @param over the channel that the group runs on, or this member runs on
      * @param gone completes with true when nothing of this member uses it any more
      */
-    void removing(List<UpdatableChannel> over, CompletableFuture<Boolean> gone) {
+    void removing(UpdatableChannel over, CompletableFuture<Boolean> gone) {
         if (!context.isServing()) {
             context.finish(End.MUST_REJOIN, "its transport is being replaced");
             return;
         }
         removal = Optional.of(gone);
-        channels = over;
+        channel = Optional.of(over);
         acknowledgedBy.clear();
         token++;
         long timeout = Math.min(TIMEOUT_NANOS, context.settings().replaceNanos() / 2);
@@ -132,13 +131,14 @@ public final class TransportBundleUpdate {
         wasAway = true;
         LOG.info("group={} member={} is paused while its transport is replaced", context.name(), context.self());
         context.status().state(Group.State.BLOCKED, "the transport is being replaced at this node");
-        CompletableFuture<?>[] elsewhere = channels.stream()
-                .filter(channel -> !context.executor().isOn(channel))
-                .map(UpdatableChannel::freezeSoon)
-                .toArray(CompletableFuture[]::new);
-        // Last: from then on, nothing of this member runs.
-        channels.stream().filter(context.executor()::isOn).forEach(UpdatableChannel::freeze);
-        CompletableFuture.allOf(elsewhere).thenRun(() -> gone.complete(true));
+        UpdatableChannel over = channel.orElseThrow();
+        if (context.executor().isOn(over)) {
+            // From here on, nothing of this member runs.
+            over.freeze();
+            gone.complete(true);
+        } else {
+            over.freezeSoon().thenRun(() -> gone.complete(true));
+        }
     }
 
     /** The timeout of one update has passed. The current update may be a later one. */

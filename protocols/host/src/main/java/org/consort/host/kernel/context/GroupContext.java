@@ -73,16 +73,12 @@ public record GroupContext(
                 .isPresent();
     }
 
-    /** The network path on which this node would found the group: its transport, at its security level. */
-    public String path() {
-        return security.configured(requestedSettings.transport());
-    }
-
     /** Adds the statistics of the counters and callbacks, by name. */
     public void describe(Map<String, String> into) {
         status.describe(into);
         counters.describe(into);
         memory.describe(into);
+        into.put("security", security.settings().level().toString());
         into.put("suspicion.timeout.ms", String.valueOf(settings.timing().suspicionNanos() / 1_000_000));
         into.put("callbacks.queued", String.valueOf(executors.callbacks().queued()));
         into.put("callbacks.bytes", String.valueOf(executors.callbacks().queuedBytes()));

@@ -27,8 +27,6 @@ import org.consort.host.base.metrics.GroupCounters;
 import org.consort.host.base.network.MemberExecutor;
 import org.consort.host.base.runtime.Callbacks;
 import org.consort.host.base.runtime.Listeners;
-import org.consort.host.base.security.GroupSecurity;
-import org.consort.host.base.security.SecurityLevel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,10 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupStatus {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStatus.class);
-    /**
-     * A node is refused briefly while it tries its security levels, or while the group still counts its last
-     * incarnation.
-     */
+    /** A node is refused briefly while the group still counts its last incarnation. */
     private static final long FIRST_WARNING_NANOS = 5_000_000_000L;
 
     private static final long WARNING_PAUSE_NANOS = 60_000_000_000L;
@@ -177,9 +172,8 @@ public final class GroupStatus {
         versions = now;
     }
 
-    /** The stack as users name it. */
     public ProtocolStack stack() {
-        return GroupSecurity.outer(stack);
+        return stack;
     }
 
     /** Completes when this node is in the view for the first time. */
@@ -245,8 +239,7 @@ public final class GroupStatus {
         failures.remove(on.protocol());
         epoch = begun;
         statistics(ofProtocol);
-        ProtocolStack shown = GroupSecurity.outer(on);
-        callbacks.execute(() -> listeners.each(l -> l.onStack(shown, begun)));
+        callbacks.execute(() -> listeners.each(l -> l.onStack(on, begun)));
     }
 
     /** The last stack with another protocol than this one that has run at this node. */
@@ -401,7 +394,6 @@ public final class GroupStatus {
         into.put("view.members", String.valueOf(view().map(View::size).orElse(0)));
         into.put("rescue.files", String.valueOf(rescueFiles.size()));
         into.put("voters.missing", String.valueOf(missingVoters()));
-        into.put("transport", SecurityLevel.transport(transport));
-        into.put("security", SecurityLevel.security(transport));
+        into.put("transport", transport);
     }
 }

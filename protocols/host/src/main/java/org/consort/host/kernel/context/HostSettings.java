@@ -164,7 +164,9 @@ public record HostSettings(
         List<String> known = new ArrayList<>(KNOWN);
         known.addAll(SecuritySettings.KNOWN);
         prefixes.forEach(prefix -> known.add(prefix + ".*"));
-        Settings settings = new Settings("group " + group.name(), own).allow(known);
+        Settings settings = new Settings("group " + group.name(), own);
+        SecuritySettings security = SecuritySettings.of(settings);
+        settings.allow(known);
         View.Policy policy = settings.choice("policy", View.Policy.MAJORITY);
         List<String> members = staticMembers(settings, group, policy);
         Found found = settings.choice("found", Found.AUTO);
@@ -181,7 +183,7 @@ public record HostSettings(
                 foundQuorum(settings, group, found),
                 Settings.items(settings.text("abstractions", "")),
                 settings.flag("direct.inline", false),
-                SecuritySettings.of(settings));
+                security);
     }
 
     /** A group keeps these names for its whole life, so a mistake must be caught before the group is founded. */

@@ -3,9 +3,7 @@ package org.consort.host.kernel.context;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.consort.View;
@@ -22,7 +20,6 @@ public final class RecoveryNotes {
     private static final long LINE_MARGIN = 3_600_000L << Short.SIZE;
 
     private final Deque<CrashReport> reports = new ArrayDeque<>();
-    private final Map<String, Long> tried = new HashMap<>();
     private long latestIncarnation;
     private long lastLine;
     private volatile boolean hasBackup;
@@ -143,18 +140,5 @@ public final class RecoveryNotes {
         boolean was = isRedirected;
         isRedirected = false;
         return was;
-    }
-
-    /**
-     * Whether the next incarnation may look for the group on this network path: if none has done so for a while. Notes
-     * that it does.
-     */
-    public boolean mayTry(String path, long nowNanos, long pauseNanos) {
-        Long last = tried.get(path);
-        if (last != null && nowNanos - last < pauseNanos) {
-            return false;
-        }
-        tried.put(path, nowNanos);
-        return true;
     }
 }

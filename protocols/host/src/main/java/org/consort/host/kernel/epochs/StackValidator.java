@@ -9,7 +9,6 @@ import org.consort.View;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.runtime.DataDirectory;
 import org.consort.host.base.runtime.Environment;
-import org.consort.host.base.security.SecurityLevel;
 import org.consort.host.kernel.context.GroupStatus.ProtocolFailure;
 import org.consort.host.kernel.context.HostSettings;
 import org.consort.host.kernel.context.MemberContext;
@@ -101,9 +100,7 @@ public final class StackValidator {
     /** Members can be found in the lookups only by their addresses on the transport that the seeds are for. */
     private void checkTransport(String path) {
         String ofSeeds = context.group().requestedSettings().transport();
-        if (context.settings().timing().unlistedNanos() > 0
-                && !path.isEmpty()
-                && !SecurityLevel.transport(path).equals(ofSeeds)) {
+        if (context.settings().timing().unlistedNanos() > 0 && !path.isEmpty() && !path.equals(ofSeeds)) {
             throw new IllegalArgumentException("with 'unlisted.timeout.ms', the group must stay on transport '"
                     + ofSeeds + "': remove the setting first");
         }

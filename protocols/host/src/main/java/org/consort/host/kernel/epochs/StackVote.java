@@ -169,7 +169,7 @@ public final class StackVote {
         endpoints.clear();
     }
 
-    public static Optional<Decision> refusal(long token, String why) {
+    private static Optional<Decision> refusal(long token, String why) {
         return Optional.of(new Decision.Refusal(token, why));
     }
 

@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.host.base.network.UpdatableTransport;
 import org.consort.host.base.security.GroupSecurity;
-import org.consort.host.base.security.SecurityLevel;
 import org.consort.spi.WireVersion;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -37,26 +36,25 @@ public final class GroupModules {
     }
 
     /**
-     * The transport of this network path, at the path's security level. Opens the transport if it is not open yet,
-     * which may take a while.
+     * The transport of this name, under the group's security. Opens the transport if it is not open yet, which may take
+     * a while.
      *
-     * @throws IllegalArgumentException if there is no such transport, with a list of the available ones; or if this
-     *     node can't provide the level
+     * @throws IllegalArgumentException if there is no such transport, with a list of the available ones; or if it would
+     *     expose the group
      * @throws java.io.UncheckedIOException if it cannot open
      */
-    public UpdatableTransport transport(String path) {
-        String name = SecurityLevel.transport(path);
+    public UpdatableTransport transport(String name) {
         Transport transport =
-                registry.hasTransport(name) || !hasReplaceable(path) ? registry.transport(name) : replaceable(path);
-        security.refusal(path, transport).ifPresent(why -> {
+                registry.hasTransport(name) || !hasReplaceable(name) ? registry.transport(name) : replaceable(name);
+        security.refusal(name, transport).ifPresent(why -> {
             throw new IllegalArgumentException(why);
         });
 
-        return replaceable(path, transport);
+        return replaceable(name, transport);
     }
 
-    private synchronized UpdatableTransport replaceable(String path, Transport transport) {
-        return transports.computeIfAbsent(path, unknown -> new UpdatableTransport(transport, security, path));
+    private synchronized UpdatableTransport replaceable(String name, Transport transport) {
+        return transports.computeIfAbsent(name, unknown -> new UpdatableTransport(transport, security));
     }
 
     private synchronized boolean hasReplaceable(String name) {
@@ -68,42 +66,36 @@ public final class GroupModules {
     }
 
     /**
-     * Whether this node's configuration has the transport of this path. Only such a transport is opened when another
+     * Whether this node's configuration has the transport of this name. Only such a transport is opened when another
      * node asks for it.
      */
-    public boolean hasTransport(String path) {
-        return registry.hasTransport(SecurityLevel.transport(path)) || hasReplaceable(path);
+    public boolean hasTransport(String name) {
+        return registry.hasTransport(name) || hasReplaceable(name);
     }
 
-    /** The network paths that this node has used, and those at this level over all transports that are open now. */
-    public synchronized Map<String, Transport> openTransports(String level) {
+    /** The transports that the group has used at this node, and the open transports that it may use. */
+    public synchronized Map<String, Transport> openTransports() {
         Map<String, Transport> open = new TreeMap<>(transports);
         registry.openTransports().forEach((name, transport) -> {
-            String path = SecurityLevel.path(name, level);
-            if (security.refusal(path, transport).isEmpty()) {
-                open.put(path, replaceable(path, transport));
+            if (security.refusal(name, transport).isEmpty()) {
+                open.put(name, replaceable(name, transport));
             }
         });
         return open;
     }
 
-    /**
-     * The replaceable transports that this transport is behind now: one for each security level at which the group has
-     * used it.
-     */
-    public synchronized List<UpdatableTransport> transportsOf(Transport transport) {
-        return transports.values().stream()
-                .filter(replaceableTransport -> replaceableTransport.isOf(transport))
-                .toList();
+    /** The replaceable transport that this transport is behind now. */
+    public synchronized Optional<UpdatableTransport> transportOf(Transport transport) {
+        return transports.values().stream().filter(each -> each.isOf(transport)).findFirst();
     }
 
-    /** The replaceable transports that wait for another version and can continue with this one. */
-    public synchronized List<UpdatableTransport> transportsFor(Transport next) {
+    /** The replaceable transport that waits for this version. */
+    public synchronized Optional<UpdatableTransport> transportFor(Transport next) {
         Map<String, Transport> present = registry.openTransports();
         return transports.entrySet().stream()
-                .filter(each -> each.getValue().isAway() && present.get(SecurityLevel.transport(each.getKey())) == next)
+                .filter(each -> each.getValue().isAway() && present.get(each.getKey()) == next)
                 .map(Map.Entry::getValue)
-                .toList();
+                .findFirst();
     }
 
     /**

@@ -12,7 +12,6 @@ import org.consort.View;
 import org.consort.host.base.network.CrossThreadHandler;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.network.TransportAddress;
-import org.consort.host.base.security.SecurityLevel;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.spi.transport.ChannelHandler;
@@ -71,7 +70,7 @@ public final class NetworkPaths {
         this.main = main;
         this.threadPath = main;
         open.put(main.transport, main);
-        transports.putAll(context.modules().openTransports(SecurityLevel.security(main.transport)));
+        transports.putAll(context.modules().openTransports());
     }
 
     /** The path that the group runs on. */
@@ -91,14 +90,10 @@ public final class NetworkPaths {
                 .toList();
     }
 
-    /** Parses an address, at the security level that this member is on: it knows its group at no other. */
+    /** Parses an address. Without the name of a transport, it is an address on the configured transport. */
     public TransportAddress address(String written) {
-        TransportAddress address = TransportAddress.parse(
+        return TransportAddress.parse(
                 written, context.group().requestedSettings().transport());
-        return new TransportAddress(
-                SecurityLevel.path(
-                        SecurityLevel.transport(address.transport()), SecurityLevel.security(main.transport)),
-                address.address());
     }
 
     /** Dials an address. The answer arrives on the path over that transport. */
@@ -139,24 +134,12 @@ public final class NetworkPaths {
     public void tick(long nowNanos) {
         if (nowNanos >= nextCheckNanos) {
             nextCheckNanos = nowNanos + context.settings().timing().suspicionNanos();
-            Map<String, Transport> present = context.modules().openTransports(SecurityLevel.security(main.transport));
+            Map<String, Transport> present = context.modules().openTransports();
             List.copyOf(open.values()).stream()
                     .filter(path -> present.get(path.transport) != transports.get(path.transport))
                     .forEach(this::drop);
-            present.forEach((name, transport) -> {
-                if (isSafe(name)) {
-                    open(name, transport);
-                }
-            });
-            if (left.isEmpty()) {
-                dropUnsafe();
-            }
+            present.forEach(this::open);
         }
-    }
-
-    /** True if a node that looks for the group on this path may be told where the group is. */
-    private boolean isSafe(String path) {
-        return SecurityLevel.of(path).mayReveal(SecurityLevel.of(main.transport));
     }
 
     // ---- the migration
@@ -191,26 +174,11 @@ public final class NetworkPaths {
             unlink(path);
         }
         left.clear();
-        dropUnsafe();
         if (threadPath != main && !isLeavingThread) {
             isLeavingThread = true;
             context.executor().endTurnsWith(owner::endCycle);
             threadPath.channel.leaveThread(context.executor()).thenRun(this::onThreadReleased);
         }
-    }
-
-    /**
-     * Closes paths on which nodes could look for the group without authentication, so that such nodes are denied. A
-     * path stays until the same transport is open at a safe level: where the group does not answer, it could be founded
-     * again.
-     */
-    private void dropUnsafe() {
-        List.copyOf(open.values()).stream()
-                .filter(path -> !isSafe(path.transport) && !path.transport.equals(migrationTarget))
-                .filter(path -> open.keySet().stream()
-                        .anyMatch(other -> isSafe(other)
-                                && SecurityLevel.transport(other).equals(SecurityLevel.transport(path.transport))))
-                .forEach(this::drop);
     }
 
     /** Called on the member's thread, and not from within anything that the member does. */
@@ -243,7 +211,6 @@ public final class NetworkPaths {
                     threadPath = path;
                     path.channel.enterThread();
                 });
-        dropUnsafe();
         LOG.info("group={} transport={} thread=here", context.name(), threadPath.transport);
         owner.threadChanged();
         owner.endCycle();

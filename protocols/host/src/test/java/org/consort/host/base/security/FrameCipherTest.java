@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.consort.host.base.security.SecurityLevel.Kind;
+import org.consort.SecurityLevel;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,8 +19,8 @@ class FrameCipherTest {
     private static final byte[] KEY = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FRAME = "pay 100 to bob".getBytes(StandardCharsets.US_ASCII);
 
-    private static FrameCipher cipher(Kind kind) {
-        return new FrameCipher(KEY, kind);
+    private static FrameCipher cipher(SecurityLevel level) {
+        return new FrameCipher(KEY, level);
     }
 
     private static byte[] sealed(FrameCipher by, byte[] frame) {
@@ -35,9 +35,9 @@ class FrameCipherTest {
 
     @ParameterizedTest
     @EnumSource(names = {"AUTHENTICATED", "ENCRYPTED"})
-    void frames_of_all_small_lengths_come_through(Kind kind) {
-        FrameCipher out = cipher(kind);
-        FrameCipher in = cipher(kind);
+    void frames_of_all_small_lengths_come_through(SecurityLevel level) {
+        FrameCipher out = cipher(level);
+        FrameCipher in = cipher(level);
         for (int length = 0; length < 200; length++) {
             byte[] frame = new byte[length];
             Arrays.fill(frame, (byte) length);
@@ -49,8 +49,8 @@ class FrameCipherTest {
 
     @Test
     void what_is_authenticated_stays_readable_and_what_is_encrypted_does_not() {
-        assertTrue(text(sealed(cipher(Kind.AUTHENTICATED), FRAME)).startsWith("pay 100 to bob"));
-        assertFalse(text(sealed(cipher(Kind.ENCRYPTED), FRAME)).contains("bob"));
+        assertTrue(text(sealed(cipher(SecurityLevel.AUTHENTICATED), FRAME)).startsWith("pay 100 to bob"));
+        assertFalse(text(sealed(cipher(SecurityLevel.ENCRYPTED), FRAME)).contains("bob"));
     }
 
     private static String text(byte[] bytes) {
@@ -59,52 +59,52 @@ class FrameCipherTest {
 
     @ParameterizedTest
     @EnumSource(names = {"AUTHENTICATED", "ENCRYPTED"})
-    void each_flipped_bit_is_noticed(Kind kind) {
-        byte[] bytes = sealed(cipher(kind), FRAME);
+    void each_flipped_bit_is_noticed(SecurityLevel level) {
+        byte[] bytes = sealed(cipher(level), FRAME);
         for (int bit = 0; bit < bytes.length * Byte.SIZE; bit++) {
             byte[] changed = bytes.clone();
             changed[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-            assertFalse(opens(cipher(kind), changed), "bit " + bit);
+            assertFalse(opens(cipher(level), changed), "bit " + bit);
         }
-        assertTrue(opens(cipher(kind), bytes));
+        assertTrue(opens(cipher(level), bytes));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"AUTHENTICATED", "ENCRYPTED"})
-    void what_is_cut_off_or_longer_is_refused(Kind kind) {
-        byte[] bytes = sealed(cipher(kind), FRAME);
+    void what_is_cut_off_or_longer_is_refused(SecurityLevel level) {
+        byte[] bytes = sealed(cipher(level), FRAME);
         for (int length = 0; length < bytes.length; length++) {
-            assertFalse(opens(cipher(kind), Arrays.copyOf(bytes, length)), "length " + length);
+            assertFalse(opens(cipher(level), Arrays.copyOf(bytes, length)), "length " + length);
         }
-        assertFalse(opens(cipher(kind), Arrays.copyOf(bytes, bytes.length + 1)));
+        assertFalse(opens(cipher(level), Arrays.copyOf(bytes, bytes.length + 1)));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"AUTHENTICATED", "ENCRYPTED"})
-    void what_comes_twice_or_too_early_is_refused(Kind kind) {
-        FrameCipher out = cipher(kind);
+    void what_comes_twice_or_too_early_is_refused(SecurityLevel level) {
+        FrameCipher out = cipher(level);
         byte[] first = sealed(out, FRAME);
         byte[] second = sealed(out, FRAME);
         assertFalse(Arrays.equals(first, second));
-        assertFalse(opens(cipher(kind), second), "the second before the first");
-        FrameCipher in = cipher(kind);
+        assertFalse(opens(cipher(level), second), "the second before the first");
+        FrameCipher in = cipher(level);
         assertTrue(opens(in, first));
         assertFalse(opens(in, first), "the first again");
     }
 
     @Test
     void another_key_or_level_opens_nothing() {
-        byte[] bytes = sealed(cipher(Kind.ENCRYPTED), FRAME);
-        assertFalse(opens(new FrameCipher(new byte[16], Kind.ENCRYPTED), bytes));
-        assertFalse(opens(cipher(Kind.AUTHENTICATED), bytes));
-        assertFalse(opens(cipher(Kind.ENCRYPTED), sealed(cipher(Kind.AUTHENTICATED), FRAME)));
+        byte[] bytes = sealed(cipher(SecurityLevel.ENCRYPTED), FRAME);
+        assertFalse(opens(new FrameCipher(new byte[16], SecurityLevel.ENCRYPTED), bytes));
+        assertFalse(opens(cipher(SecurityLevel.AUTHENTICATED), bytes));
+        assertFalse(opens(cipher(SecurityLevel.ENCRYPTED), sealed(cipher(SecurityLevel.AUTHENTICATED), FRAME)));
     }
 
     @Test
     @Tag("full")
     void both_ends_go_on_with_the_next_key_at_the_same_frame() {
-        FrameCipher out = cipher(Kind.ENCRYPTED);
-        FrameCipher in = cipher(Kind.ENCRYPTED);
+        FrameCipher out = cipher(SecurityLevel.ENCRYPTED);
+        FrameCipher in = cipher(SecurityLevel.ENCRYPTED);
         byte[] bytes = new byte[1 + FrameCipher.TAG_BYTES];
         for (long i = 0; i < FrameCipher.FRAMES_PER_KEY - 1; i++) {
             bytes[0] = 7;
@@ -120,7 +120,7 @@ class FrameCipherTest {
 
     @Test
     void the_next_key_makes_other_bytes_of_the_same_frame() {
-        FrameCipher out = cipher(Kind.ENCRYPTED);
+        FrameCipher out = cipher(SecurityLevel.ENCRYPTED);
         byte[] first = sealed(out, FRAME);
         byte[] scratch = new byte[FrameCipher.TAG_BYTES];
         for (long i = 1; i < FrameCipher.FRAMES_PER_KEY; i++) {

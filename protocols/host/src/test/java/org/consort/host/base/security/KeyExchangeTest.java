@@ -1,37 +1,42 @@
 package org.consort.host.base.security;
 
+import static org.consort.SecurityLevel.AUTHENTICATED;
+import static org.consort.SecurityLevel.ENCRYPTED;
+import static org.consort.SecurityLevel.NONE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.consort.SecurityLevel;
 import org.consort.host.base.security.TestKeyExchange.Change;
 import org.consort.host.base.security.TestKeyExchange.End;
 import org.consort.host.base.security.TestKeyExchange.Token;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two ends with the same secret derive the same key. A modified, replayed or reflected token fails the exchange. */
 class KeyExchangeTest {
 
     private static final String SECRET = "the secret that both ends of it know";
-    private static final String PATH = "g+encrypted:k1";
+    private static final String GROUP = "g";
 
-    private final End a = end(PATH, SECRET);
-    private final End b = end(PATH, SECRET);
+    private final End a = end(GROUP, SECRET);
+    private final End b = end(GROUP, SECRET);
 
-    private static End end(String path, String secret, String... members) {
-        return new End(
-                new Credentials(path, secret.getBytes(StandardCharsets.UTF_8), Optional.empty(), List.of(members)));
+    private static End end(String group, String secret, String... members) {
+        return new End(TestKeyExchange.policy(group, ENCRYPTED, ENCRYPTED, secret, members));
     }
 
     private static void denied(End dialling, End accepting, Change change, String what) {
@@ -56,18 +61,16 @@ class KeyExchangeTest {
     }
 
     @Test
-    void another_secret_group_level_or_name_of_the_key_is_denied() {
-        denied(end(PATH, SECRET + "!"), b);
-        denied(end("h+encrypted:k1", SECRET), b);
-        denied(end("g+authenticated:k1", SECRET), b);
-        denied(end("g+encrypted:k2", SECRET), b);
+    void another_secret_or_group_is_denied() {
+        denied(end(GROUP, SECRET + "!"), b);
+        denied(end("h", SECRET), b);
     }
 
     @Test
     void who_is_not_among_the_members_is_denied_at_either_end() throws Denied {
-        denied(a, end(PATH, SECRET, "b", "c"));
-        denied(end(PATH, SECRET, "a", "c"), b);
-        TestKeyExchange.between(end(PATH, SECRET, "b"), end(PATH, SECRET, "a"));
+        denied(a, end(GROUP, SECRET, "b", "c"));
+        denied(end(GROUP, SECRET, "a", "c"), b);
+        TestKeyExchange.between(end(GROUP, SECRET, "b"), end(GROUP, SECRET, "a"));
     }
 
     @Test
@@ -109,7 +112,7 @@ class KeyExchangeTest {
 
     private int lengthOf(Token token) throws Denied {
         int[] length = new int[1];
-        TestKeyExchange.between(end(PATH, SECRET), end(PATH, SECRET), (each, bytes) -> {
+        TestKeyExchange.between(end(GROUP, SECRET), end(GROUP, SECRET), (each, bytes) -> {
             if (each == token) {
                 length[0] = bytes.length;
             }
@@ -126,7 +129,7 @@ class KeyExchangeTest {
                 Set.of(Token.CHALLENGE, Token.CONFIRMATION),
                 Set.of(Token.CONFIRMATION))) {
             byte[][] recorded = new byte[Token.values().length][];
-            TestKeyExchange.between(end(PATH, SECRET), b, (token, bytes) -> {
+            TestKeyExchange.between(end(GROUP, SECRET), b, (token, bytes) -> {
                 recorded[token.ordinal()] = bytes;
                 return bytes;
             });
@@ -150,7 +153,7 @@ class KeyExchangeTest {
     @Test
     void ones_own_opening_as_a_challenge_leads_nowhere() throws Denied {
         LinkAuthenticator.Dialled dialled = a.guard.dial();
-        byte[] own = Arrays.copyOfRange(dialled.opening(), 1, dialled.opening().length);
+        byte[] own = dialled.opening();
         byte[] proof = dialled.proof(new byte[1], own);
         assertThrows(Denied.class, () -> dialled.checkConfirmation(TestKeyExchange.B, new byte[1], proof));
     }
@@ -164,7 +167,7 @@ class KeyExchangeTest {
         one[one.length - 32] = 1;
         for (byte[] opening : List.of(zero, one)) {
             denied(a, b, (token, bytes) -> token == Token.OPENING ? opening : bytes, "as the opening");
-            byte[] challenge = Arrays.copyOfRange(opening, 1, opening.length);
+            byte[] challenge = opening.clone();
             LinkAuthenticator.Dialled dialled = a.guard.dial();
             assertThrows(Denied.class, () -> dialled.proof(new byte[1], challenge));
         }
@@ -172,9 +175,8 @@ class KeyExchangeTest {
 
     @Test
     void an_answer_before_a_challenge_is_denied_even_from_who_knows_the_secret() {
-        Credentials known = new Credentials(PATH, SECRET.getBytes(StandardCharsets.UTF_8), Optional.empty(), List.of());
         LinkAuthenticator.Dialled dialled = a.guard.dial();
-        byte[] stale = known.prove("accepted ", KeyExchange.digest(new byte[0], new byte[] {1}));
+        byte[] stale = new Secret(SECRET).prove(GROUP, "accepted ", KeyExchange.digest(new byte[0], new byte[] {1}));
         assertThrows(Denied.class, () -> dialled.checkConfirmation(TestKeyExchange.B, new byte[] {1}, stale));
     }
 
@@ -184,5 +186,76 @@ class KeyExchangeTest {
         byte[] challenge = b.guard.accept(dialled.opening()).challenge();
         assertFalse(dialled.proof(new byte[1], challenge).length == 0);
         assertThrows(Denied.class, () -> dialled.proof(new byte[1], challenge));
+    }
+
+    private static End end(SecurityLevel minimum, SecurityLevel level, String secrets, String... members) {
+        return new End(TestKeyExchange.policy(GROUP, minimum, level, secrets, members));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NONE, NONE, NONE, NONE, NONE",
+        "NONE, NONE, NONE, ENCRYPTED, NONE",
+        "NONE, ENCRYPTED, NONE, ENCRYPTED, ENCRYPTED",
+        "NONE, ENCRYPTED, ENCRYPTED, ENCRYPTED, ENCRYPTED",
+        "AUTHENTICATED, ENCRYPTED, NONE, AUTHENTICATED, AUTHENTICATED",
+        "NONE, NONE, AUTHENTICATED, ENCRYPTED,",
+        "NONE, NONE, ENCRYPTED, ENCRYPTED,",
+        "NONE, AUTHENTICATED, ENCRYPTED, ENCRYPTED,"
+    })
+    void a_link_has_the_strongest_common_level_or_is_denied(
+            SecurityLevel minimum,
+            SecurityLevel level,
+            SecurityLevel peerMinimum,
+            SecurityLevel peerLevel,
+            @Nullable SecurityLevel expected)
+            throws Denied {
+        List<End> ends = List.of(end(minimum, level, SECRET), end(peerMinimum, peerLevel, SECRET));
+        for (int dialling = 0; dialling < 2; dialling++) {
+            if (expected == null) {
+                denied(ends.get(dialling), ends.get(1 - dialling));
+            } else {
+                TestKeyExchange.between(ends.get(dialling), ends.get(1 - dialling));
+                ends.forEach(end -> assertEquals(expected, end.protection.level()));
+            }
+        }
+    }
+
+    @Test
+    void a_node_dials_only_with_its_first_secret_and_accepts_all_its_secrets() throws Denied {
+        denied(end(GROUP, "new, old"), end(GROUP, "old"));
+        End accepting = end(GROUP, "new, old");
+        TestKeyExchange.between(end(GROUP, "old"), accepting);
+        assertEquals(Optional.of(new Secret("old")), accepting.protection.secret());
+    }
+
+    @Test
+    void a_wrong_secret_is_denied_even_during_a_transition() {
+        denied(end(NONE, ENCRYPTED, "wrong"), end(NONE, ENCRYPTED, SECRET));
+    }
+
+    @Test
+    void an_attacker_who_strips_the_tokens_gets_no_link_unless_both_ends_accept_level_none() {
+        Change strip = (token, bytes) -> new byte[0];
+        denied(a, end(NONE, ENCRYPTED, SECRET), strip, "the dialling end requires encryption");
+        denied(end(NONE, ENCRYPTED, SECRET), b, strip, "the accepting end requires encryption");
+    }
+
+    @Test
+    void an_attacker_cannot_lower_the_level_to_authenticated() {
+        Change lower = (token, bytes) -> {
+            if (token == Token.OPENING || token == Token.CHALLENGE) {
+                bytes[2] = 1;
+            }
+            return bytes;
+        };
+        denied(end(AUTHENTICATED, ENCRYPTED, SECRET), end(AUTHENTICATED, ENCRYPTED, SECRET), lower, "changed levels");
+    }
+
+    /** TLS has verified the names then. */
+    @Test
+    void the_list_of_members_also_holds_at_level_none() {
+        denied(end(NONE, NONE, ""), end(NONE, NONE, "", "b"));
+        denied(end(NONE, NONE, "", "a"), end(NONE, NONE, ""));
     }
 }

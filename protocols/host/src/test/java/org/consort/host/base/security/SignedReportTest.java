@@ -1,49 +1,43 @@
 package org.consort.host.base.security;
 
+import static org.consort.SecurityLevel.ENCRYPTED;
+import static org.consort.SecurityLevel.NONE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
 import org.consort.MemberId;
-import org.consort.certificates.Authority;
-import org.consort.spi.transport.CertificateIdentity;
-import org.consort.spi.transport.Certificates;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Only the member itself can sign its crash report, and nobody can change it. */
+/** Only a node that knows a secret can sign a crash report, and nobody can change it. */
 class SignedReportTest {
 
     private static final MemberId A = new MemberId("a", 1);
     private static final byte[] CONTENT = {1, 2, 3};
 
-    private static Credentials secret(String path, String secret) {
-        return new Credentials(path, secret.getBytes(StandardCharsets.UTF_8), Optional.empty(), List.of());
+    private static LinkPolicy secret(String group, String secret) {
+        return TestKeyExchange.policy(group, ENCRYPTED, ENCRYPTED, secret);
     }
 
-    private static void denied(Credentials by, MemberId member, byte[] signed) {
+    private static void denied(LinkPolicy by, MemberId member, byte[] signed) {
         assertThrows(Denied.class, () -> SignedReport.verify(by, member, signed));
     }
 
     @Test
     void a_report_is_valid_only_for_its_member_group_and_secret() throws Denied {
-        Credentials right = secret("g+encrypted:k1", "right");
+        LinkPolicy right = secret("g", "right");
         byte[] signed = SignedReport.sign(right, A, CONTENT);
         assertArrayEquals(CONTENT, SignedReport.verify(right, A, signed));
         denied(right, new MemberId("a", 2), signed);
         denied(right, new MemberId("b", 1), signed);
-        denied(secret("g+encrypted:k1", "wrong"), A, signed);
-        denied(secret("h+encrypted:k1", "right"), A, signed);
+        denied(secret("g", "wrong"), A, signed);
+        denied(secret("h", "right"), A, signed);
     }
 
     @Test
     void a_report_that_was_changed_or_cut_off_is_denied() {
-        Credentials right = secret("g+encrypted:k1", "right");
+        LinkPolicy right = secret("g", "right");
         byte[] signed = SignedReport.sign(right, A, CONTENT);
         for (int i = 0; i < signed.length; i++) {
             byte[] changed = signed.clone();
@@ -55,17 +49,13 @@ class SignedReportTest {
     }
 
     @Test
-    void with_certificates_no_member_can_report_another(@TempDir Path folder) throws Denied {
-        Authority authority = new Authority(folder, "authority");
-        Credentials a = certificate(authority, "a");
-        Credentials b = certificate(authority, "b");
-        assertArrayEquals(CONTENT, SignedReport.verify(b, A, SignedReport.sign(a, A, CONTENT)));
-        denied(a, A, SignedReport.sign(b, A, CONTENT));
-    }
+    void any_secret_of_the_keyring_is_accepted_and_no_secret_only_during_a_transition() throws Denied {
+        LinkPolicy rotating = secret("g", "new, old");
+        assertArrayEquals(CONTENT, SignedReport.verify(rotating, A, SignedReport.sign(secret("g", "old"), A, CONTENT)));
 
-    private static Credentials certificate(Authority by, String member) {
-        CertificateIdentity identity =
-                new CertificateIdentity(Certificates.read(by.member(member), by.trusted(), by.password()));
-        return new Credentials("g+encrypted", new byte[0], Optional.of(identity), List.of());
+        byte[] unsigned = SignedReport.sign(TestKeyExchange.policy("g", NONE, NONE, ""), A, CONTENT);
+        denied(rotating, A, unsigned);
+        assertArrayEquals(
+                CONTENT, SignedReport.verify(TestKeyExchange.policy("g", NONE, ENCRYPTED, "new"), A, unsigned));
     }
 }

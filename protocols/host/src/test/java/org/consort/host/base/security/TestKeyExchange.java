@@ -1,7 +1,10 @@
 package org.consort.host.base.security;
 
+import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
+import org.consort.SecurityLevel;
+import org.consort.spi.Settings;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 
@@ -14,24 +17,40 @@ final class TestKeyExchange {
     private static final byte[] HELLO = {1, 2, 3};
     private static final byte[] ANSWER = {4, 5};
 
-    /** One end, and the key that it got last. */
-    static final class End implements KeyExchange.Keys {
+    /** One end, and the result of its last handshake. */
+    static final class End implements KeyExchange.Listener {
         final KeyExchange guard;
         Optional<byte[]> key = Optional.empty();
+        Protection protection = Protection.NONE;
 
-        End(Credentials credentials) {
-            guard = new KeyExchange(credentials, this);
+        End(LinkPolicy policy) {
+            guard = new KeyExchange(() -> policy, this);
         }
 
         @Override
-        public void outgoing(MemberId peer, byte[] made) {
-            key = Optional.of(made);
+        public void confirmed(MemberId peer, Protection agreed, SecurityLevel peerMinimum) {}
+
+        @Override
+        public void outgoing(MemberId peer, Protection agreed, byte[] made) {
+            incoming(peer, agreed, made);
         }
 
         @Override
-        public void incoming(MemberId peer, byte[] made) {
+        public void incoming(MemberId peer, Protection agreed, byte[] made) {
+            protection = agreed;
             key = Optional.of(made);
         }
+    }
+
+    /** @param secrets separated by commas; each secret is also its own name */
+    static LinkPolicy policy(
+            String group, SecurityLevel minimum, SecurityLevel level, String secrets, String... members) {
+        return new LinkPolicy(
+                group,
+                new SecuritySettings(level, minimum, "", List.of(members), List.of(), false),
+                new Keyring(Settings.items(secrets).stream()
+                        .map(text -> new Keyring.Entry(text, new Secret(text)))
+                        .toList()));
     }
 
     /** What may be put in the place of a token. */
@@ -60,7 +79,8 @@ final class TestKeyExchange {
     static void between(End dialling, End accepting, Change change) throws Denied {
         LinkAuthenticator.Dialled dialled = dialling.guard.dial();
         LinkAuthenticator.Accepted accepted = accepting.guard.accept(change.of(Token.OPENING, dialled.opening()));
-        byte[] proof = dialled.proof(HELLO, change.of(Token.CHALLENGE, accepted.challenge()));
+        byte[] challenge = change.of(Token.CHALLENGE, accepted.challenge());
+        byte[] proof = challenge.length == 0 ? new byte[0] : dialled.proof(HELLO, challenge);
         accepted.checkProof(A, change.of(Token.HELLO, HELLO), change.of(Token.PROOF, proof));
         byte[] confirmation = accepted.confirmation(ANSWER);
         dialled.checkConfirmation(B, change.of(Token.ANSWER, ANSWER), change.of(Token.CONFIRMATION, confirmation));

@@ -1,4 +1,4 @@
-package org.consort.spi.transport;
+package org.consort.tcp;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,12 +32,12 @@ import org.consort.spi.transport.LinkAuthenticator.Denied;
  * @param chain its certificate, and those that lead to one that others trust
  * @param trust checks the certificates of others
  */
-public record Certificates(PrivateKey key, List<X509Certificate> chain, X509TrustManager trust) {
+record Certificates(PrivateKey key, List<X509Certificate> chain, X509TrustManager trust) {
 
     private static final int DNS_NAME = 2;
 
     /** Copies the chain. */
-    public Certificates {
+    Certificates {
         chain = List.copyOf(chain);
     }
 
@@ -49,7 +49,7 @@ public record Certificates(PrivateKey key, List<X509Certificate> chain, X509Trus
      * @param password file with the password of both key stores
      * @throws IllegalArgumentException if the key stores can't be used; says why
      */
-    public static Certificates read(Path keys, Path trusted, Path password) {
+    static Certificates read(Path keys, Path trusted, Path password) {
         char[] word = PrivateFile.read(password).strip().toCharArray();
         try {
             KeyStore own = load(keys, word);
@@ -97,7 +97,7 @@ public record Certificates(PrivateKey key, List<X509Certificate> chain, X509Trus
      *
      * @throws IllegalArgumentException if it does not; the message lists the names in the certificate
      */
-    public void requireName(String member) {
+    void requireName(String member) {
         List<String> names = names(chain.get(0));
         if (!names.contains(member)) {
             throw new IllegalArgumentException("the certificate of node '" + member + "' is for " + names
@@ -110,7 +110,7 @@ public record Certificates(PrivateKey key, List<X509Certificate> chain, X509Trus
      *
      * @throws Denied unless the chain is trusted and valid now, and the first certificate belongs to the member
      */
-    public void check(String member, X509Certificate[] theirs) throws Denied {
+    void check(String member, X509Certificate[] theirs) throws Denied {
         try {
             trust.checkClientTrusted(theirs, theirs[0].getPublicKey().getAlgorithm());
         } catch (CertificateException e) {
@@ -124,7 +124,7 @@ public record Certificates(PrivateKey key, List<X509Certificate> chain, X509Trus
      *
      * @throws Denied unless it belongs to the member, and is valid now
      */
-    public static void checkName(String member, X509Certificate theirs) throws Denied {
+    static void checkName(String member, X509Certificate theirs) throws Denied {
         try {
             theirs.checkValidity();
         } catch (CertificateException e) {

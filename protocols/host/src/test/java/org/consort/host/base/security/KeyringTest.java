@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A file of secrets is read with care, and its secrets are never printed. */
-class SecretFileTest {
+class KeyringTest {
 
     private static final String SECRET = "correct horse battery staple 0123456789";
 
@@ -37,7 +37,7 @@ class SecretFileTest {
 
     private String refusal(String content) throws IOException {
         Files.writeString(file, content);
-        String why = assertThrows(IllegalArgumentException.class, () -> SecretFile.read(file))
+        String why = assertThrows(IllegalArgumentException.class, () -> Keyring.read(file))
                 .getMessage();
         assertFalse(why.contains("horse") || why.contains("hunter2"), why);
         return why;
@@ -47,14 +47,13 @@ class SecretFileTest {
     void comments_and_blank_lines_are_no_secrets() throws IOException {
         Files.writeString(
                 file, "\ufeff# of k1 = and k2\n\n  k1=" + SECRET + "\r\n   # more\nk2 =  " + SECRET + "=x= \n");
-        SecretFile read = SecretFile.read(file);
-        assertEquals(Set.of("k1", "k2"), read.names());
+        Keyring read = Keyring.read(file);
+        assertEquals(List.of("k1", "k2"), read.names());
         assertArrayEquals(
-                SECRET.getBytes(StandardCharsets.UTF_8), read.get("k1").orElseThrow());
+                SECRET.getBytes(StandardCharsets.UTF_8), read.primary().bytes());
         assertArrayEquals(
                 (SECRET + "=x=").getBytes(StandardCharsets.UTF_8),
-                read.get("k2").orElseThrow());
-        assertTrue(read.get("k3").isEmpty());
+                read.entries().get(1).secret().bytes());
         assertFalse(read.toString().contains("horse"), read.toString());
     }
 
@@ -63,7 +62,7 @@ class SecretFileTest {
     void a_file_that_others_can_read_or_change_is_refused(String permissions) throws IOException {
         Files.writeString(file, "k1 = " + SECRET);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
-        String why = assertThrows(IllegalArgumentException.class, () -> SecretFile.read(file))
+        String why = assertThrows(IllegalArgumentException.class, () -> Keyring.read(file))
                 .getMessage();
         assertTrue(why.contains("chmod 600"), why);
     }
@@ -94,12 +93,12 @@ class SecretFileTest {
         assertTrue(refusal("# nothing\n").contains("no line"));
         assertTrue(refusal("#".repeat(65_537)).contains("65536"));
         Files.delete(file);
-        assertThrows(IllegalArgumentException.class, () -> SecretFile.read(file));
+        assertThrows(IllegalArgumentException.class, () -> Keyring.read(file));
     }
 
     @Test
     void a_file_that_is_no_text_is_refused() throws IOException {
         Files.write(file, new byte[] {'k', '=', (byte) 0xff, (byte) 0xfe, 0});
-        assertThrows(IllegalArgumentException.class, () -> SecretFile.read(file));
+        assertThrows(IllegalArgumentException.class, () -> Keyring.read(file));
     }
 }

@@ -1,4 +1,4 @@
-package org.consort.spi.transport;
+package org.consort.tcp;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -20,7 +20,7 @@ import org.consort.spi.transport.LinkAuthenticator.Denied;
  *
  * @param certificates this node's key and certificates, and those that it trusts
  */
-public record CertificateIdentity(Certificates certificates) {
+record CertificateIdentity(Certificates certificates) {
 
     private static final int CHAIN_LIMIT = 8;
 
@@ -30,7 +30,7 @@ public record CertificateIdentity(Certificates certificates) {
      * @return the certificate chain and the signature, for {@link #check} at another node; without the message
      * @throws IllegalArgumentException if the key is of an unknown kind
      */
-    public byte[] sign(byte[] what) {
+    byte[] sign(byte[] what) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             Signature signer = signature(certificates.key().getAlgorithm());
@@ -60,7 +60,7 @@ public record CertificateIdentity(Certificates certificates) {
      * @param sent the result of {@link #sign} there
      * @throws Denied unless the member of this name has signed the message, with a certificate that is trusted now
      */
-    public void check(String member, byte[] what, byte[] sent) throws Denied {
+    void check(String member, byte[] what, byte[] sent) throws Denied {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(sent))) {
             X509Certificate[] theirs = chain(in);
             byte[] signature = part(in);

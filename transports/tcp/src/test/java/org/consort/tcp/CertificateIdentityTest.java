@@ -1,6 +1,5 @@
-package org.consort.host.base.security;
+package org.consort.tcp;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,21 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import org.consort.certificates.Authority;
-import org.consort.host.base.security.TestKeyExchange.End;
-import org.consort.spi.transport.CertificateIdentity;
-import org.consort.spi.transport.Certificates;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,10 +44,6 @@ class CertificateIdentityTest {
 
     private static CertificateIdentity identity(Authority by, String member, UnaryOperator<CertificateBuilder> with) {
         return new CertificateIdentity(Certificates.read(by.member(member, with), by.trusted(), by.password()));
-    }
-
-    private static Credentials credentials(CertificateIdentity identity) {
-        return new Credentials("g+encrypted", new byte[0], Optional.of(identity), List.of());
     }
 
     private static String denial(CertificateIdentity judge, String member, byte[] sent) {
@@ -146,24 +135,5 @@ class CertificateIdentityTest {
 
     private static void refused(Path keys, Path trusted, Path password) {
         assertThrows(IllegalArgumentException.class, () -> Certificates.read(keys, trusted, password));
-    }
-
-    @Test
-    void certificates_alone_make_a_link_between_those_they_name() throws Denied {
-        End dialling = new End(credentials(a));
-        End accepting = new End(credentials(b));
-        TestKeyExchange.between(dialling, accepting);
-        assertArrayEquals(dialling.key.orElseThrow(), accepting.key.orElseThrow());
-        // The dialling node claims to be a, but has the certificate of b.
-        assertThrows(Denied.class, () -> TestKeyExchange.between(accepting, new End(credentials(a))));
-    }
-
-    @Test
-    void who_has_no_certificate_where_one_is_asked_for_is_denied_and_the_other_way_round() {
-        byte[] secret = "a secret that both ends of it know".getBytes(StandardCharsets.UTF_8);
-        Credentials with = new Credentials("g+encrypted", secret, Optional.of(a), List.of());
-        Credentials without = new Credentials("g+encrypted", secret, Optional.empty(), List.of());
-        assertThrows(Denied.class, () -> TestKeyExchange.between(new End(without), new End(with)));
-        assertThrows(Denied.class, () -> TestKeyExchange.between(new End(with), new End(without)));
     }
 }

@@ -1,0 +1,62 @@
+package org.consort.host.base.security;
+
+import java.util.Optional;
+import org.consort.MemberId;
+import org.consort.SecurityLevel;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
+
+/**
+ * Which links a node accepts for a group. It follows from the node's settings and its file of secrets alone, and never
+ * from what a peer or the log says. Immutable.
+ */
+record LinkPolicy(String group, SecuritySettings settings, Keyring keyring) {
+
+    /** The protection of an outgoing link, unless the peer has a weaker level. */
+    Protection preferred() {
+        return settings.level() == SecurityLevel.NONE
+                ? Protection.NONE
+                : new Protection(settings.level(), Optional.of(keyring.primary()));
+    }
+
+    /**
+     * Returns the strongest level that both this node and a peer accept.
+     *
+     * @throws Denied if there is no such level
+     */
+    SecurityLevel negotiate(SecurityLevel peerMinimum, SecurityLevel peerLevel) throws Denied {
+        SecurityLevel level = peerLevel.isWeakerThan(settings.level()) ? peerLevel : settings.level();
+        if (level.isWeakerThan(settings.minimum()) || level.isWeakerThan(peerMinimum)) {
+            throw new Denied("it has security=" + peerLevel + ", but this node has security=" + settings.level());
+        }
+        return level;
+    }
+
+    /** Whether a link may carry frames. Its handshake may have followed an earlier policy. */
+    boolean permits(MemberId peer, Protection protection) {
+        return isListed(peer)
+                && !protection.level().isWeakerThan(settings.minimum())
+                && protection.secret().stream()
+                        .allMatch(secret -> keyring.nameOf(secret).isPresent());
+    }
+
+    /**
+     * Returns the secret with which a peer has made a proof.
+     *
+     * @throws Denied if the keyring does not have that secret
+     */
+    Secret verify(String role, byte[] transcript, byte[] proof) throws Denied {
+        return keyring.find(secret -> secret.verifies(group, role, transcript, proof))
+                .orElseThrow(() -> new Denied("its first secret is none of this node's secrets " + keyring.names()));
+    }
+
+    /** Enforces {@code security.members}. */
+    void requireListed(MemberId peer) throws Denied {
+        if (!isListed(peer)) {
+            throw new Denied("'" + peer.name() + "' is not among security.members " + settings.members());
+        }
+    }
+
+    private boolean isListed(MemberId peer) {
+        return settings.members().isEmpty() || settings.members().contains(peer.name());
+    }
+}

@@ -1,0 +1,28 @@
+package org.consort.host.base.security;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+
+/** A secret that only the members of a group know. Its name is a local label, which the {@link Keyring} holds. */
+record Secret(String text) {
+
+    byte[] bytes() {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Proves the knowledge of this secret. A proof is valid only for one group, role and transcript. */
+    byte[] prove(String group, String role, byte[] transcript) {
+        byte[] key = Hkdf.derive(new byte[0], bytes(), "consort proof " + group, Hkdf.BLOCK_BYTES);
+        return Hkdf.mac(key, role.getBytes(StandardCharsets.UTF_8), transcript);
+    }
+
+    /** Checks a proof in constant time. */
+    boolean verifies(String group, String role, byte[] transcript, byte[] proof) {
+        return MessageDigest.isEqual(prove(group, role, transcript), proof);
+    }
+
+    @Override
+    public String toString() {
+        return "(secret)";
+    }
+}

@@ -1,0 +1,92 @@
+package org.consort.tcp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.consort.MemberId;
+import org.consort.certificates.Authority;
+import org.consort.spi.transport.Channel;
+import org.consort.spi.transport.ChannelRequest;
+import org.consort.spi.transport.Transport;
+import org.consort.testkit.transport.RecordingHandler;
+import org.consort.testkit.transport.SecureTransports;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A group's security settings hold over TLS: a valid certificate replaces neither a secret nor a listed name. */
+class TlsSecurityLevelTest {
+
+    @TempDir
+    private static Path folder;
+
+    private static Authority authority;
+
+    private final List<Transport> transports = new ArrayList<>();
+
+    private record Member(MemberId id, String address, Channel channel, RecordingHandler events) {
+        void dial(Member peer) {
+            channel.thread().execute(() -> channel.connect(peer.id, peer.address));
+        }
+    }
+
+    @BeforeAll
+    static void certify() {
+        authority = new Authority(folder, "authority");
+        List.of("a", "b", "stranger").forEach(authority::member);
+    }
+
+    @AfterEach
+    void close() {
+        transports.forEach(Transport::close);
+    }
+
+    @Test
+    void a_node_with_a_certificate_and_a_secret_requires_both() {
+        Member a = member("a", open -> SecureTransports.encrypted(open, "right"));
+
+        assertDenyEachOther(a, member("stranger", SecureTransports::unprotected));
+        assertLinks(a, member("b", open -> SecureTransports.encrypted(open, "right")));
+    }
+
+    @Test
+    void a_certificate_for_a_name_outside_the_list_of_members_is_denied() {
+        Member a = member("a", open -> SecureTransports.restricted(open, "a, b"));
+
+        assertDenyEachOther(a, member("stranger", SecureTransports::unprotected));
+        assertLinks(a, member("b", SecureTransports::unprotected));
+    }
+
+    private Member member(String name, UnaryOperator<Transport> security) {
+        Map<String, String> settings = new HashMap<>(Nodes.tls(authority, folder.resolve(name + ".p12")));
+        settings.put("handshake.ms", "30000");
+        Transport transport = security.apply(Nodes.open(settings));
+        transports.add(transport);
+        MemberId id = new MemberId(name, 1);
+        RecordingHandler events = Nodes.recorder();
+        Channel channel = transport.open(new ChannelRequest("g", id, 10_000, 50_000_000), events);
+        return new Member(id, transport.address(), channel, events);
+    }
+
+    /** The second greeting shows that a denial does not make the node try a weaker handshake. */
+    private static void assertDenyEachOther(Member member, Member stranger) {
+        for (int attempt = 1; attempt <= 2; attempt++) {
+            member.channel.thread().execute(() -> member.channel.greet(stranger.address));
+            member.events.until("refused " + stranger.address + " DENIED", attempt);
+        }
+        stranger.channel.thread().execute(() -> stranger.channel.greet(member.address));
+        stranger.events.until("refused " + member.address + " DENIED");
+        assertEquals(0, member.events.count("greeted") + stranger.events.count("greeted"));
+    }
+
+    private static void assertLinks(Member from, Member to) {
+        from.dial(to);
+        from.events.until("up " + to.id);
+    }
+}
