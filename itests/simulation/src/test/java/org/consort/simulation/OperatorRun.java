@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -25,7 +24,6 @@ import org.consort.GroupSettings;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.View;
-import org.consort.VoterId;
 import org.consort.control.machine.ControlFactory;
 import org.consort.database.machine.DatabaseFactory;
 import org.consort.equilibrium.machine.EquilibriumFactory;
@@ -75,10 +73,13 @@ final class OperatorRun {
         BLOCK_LISTENER,
         CORRECT_PROTOCOL,
         /** Only in a run with a service. */
-        RELEASE
+        RELEASE,
+        /** Only in a run with security. */
+        SECURE
     }
 
-    private static final List<Task> GROUP_TASKS = List.copyOf(EnumSet.complementOf(EnumSet.of(Task.RELEASE)));
+    private static final List<Task> GROUP_TASKS =
+            List.copyOf(EnumSet.complementOf(EnumSet.of(Task.RELEASE, Task.SECURE)));
 
     /** Where they do it. */
     private enum Scope {
@@ -109,6 +110,7 @@ final class OperatorRun {
     private final SimSite site;
     private final VirtualClock clock;
     private final OperatorRules rules;
+    private final VoterAdjuster voters;
     private final Optional<ReleaseRules> service;
     private final List<String> story = new ArrayList<>();
 
@@ -131,7 +133,7 @@ final class OperatorRun {
     private ProtocolStack stack;
     private long dampingMillis = 50;
     private long faultsEndNanos;
-    private boolean isChangingVoters;
+    private Optional<SecurityTasks> security = Optional.empty();
 
     private OperatorRun(long seed, SimSite site, Set<String> faulty, Optional<ReleaseRules> service) {
         this.faulty = faulty;
@@ -140,23 +142,34 @@ final class OperatorRun {
         this.site = site;
         this.clock = site.clock();
         this.rules = new OperatorRules(clock, 200);
+        this.voters = new VoterAdjuster(clock, roster);
         this.stack = List.of(RING, QUORUM, DURABLE).get(Math.floorMod(seed, 3));
         this.policy = stack.equals(RING) && random.chance(0.3) ? View.Policy.LAST_SURVIVOR : View.Policy.MAJORITY;
     }
 
     /** Runs random tasks, or else the given ones. */
     static void run(long seed, Task... tasks) {
-        run(seed, Optional.empty(), List.of(tasks));
+        run(seed, List.of(tasks), Optional.empty(), Optional.empty());
     }
 
     /** Runs releases of a service and other random tasks. Returns {@link ReleaseRules#counts}. */
     static Map<String, Integer> runWithService(long seed, ReleaseFlaw flaw) {
         SeededRandom random = new SeededRandom(~seed);
         List<Task> tasks = List.of(Task.RELEASE, random.pick(GROUP_TASKS), Task.RELEASE);
-        return run(seed, Optional.of(flaw), tasks).service.orElseThrow().counts();
+        return run(seed, tasks, Optional.of(flaw), Optional.empty())
+                .service
+                .orElseThrow()
+                .counts();
     }
 
-    private static OperatorRun run(long seed, Optional<ReleaseFlaw> service, List<Task> tasks) {
+    /** Runs changes of the security level or the secret, and another random task. */
+    static void runWithSecurity(long seed, SecurityRules.Flaw flaw) {
+        List<Task> tasks = List.of(Task.SECURE, new SeededRandom(~seed).pick(GROUP_TASKS), Task.SECURE);
+        run(seed, tasks, Optional.empty(), Optional.of(flaw));
+    }
+
+    private static OperatorRun run(
+            long seed, List<Task> tasks, Optional<ReleaseFlaw> service, Optional<SecurityRules.Flaw> security) {
         List<ModelFactory> models = new ArrayList<>(
                 List.of(new DatabaseFactory(), new MemoryFactory(), new ControlFactory(), new EquilibriumFactory()));
         service.ifPresent(flaw -> models.add(flaw.services()));
@@ -174,6 +187,8 @@ final class OperatorRun {
                 models)) {
             OperatorRun run = new OperatorRun(
                     seed, site, faulty, service.map(flaw -> new ReleaseRules(seed, site.clock(), flaw)));
+            run.security = security.map(flaw -> new SecurityTasks(
+                    run, site, run.random, new SecurityRules(site.clock(), flaw, () -> run.faultsEndNanos)));
             try {
                 run.work(tasks);
                 return run;
@@ -238,6 +253,7 @@ final class OperatorRun {
             case BLOCK_LISTENER -> blockListener();
             case CORRECT_PROTOCOL -> correctProtocol();
             case RELEASE -> release(service.orElseThrow(), scope);
+            case SECURE -> security.orElseThrow().change(roster);
         }
     }
 
@@ -257,7 +273,7 @@ final class OperatorRun {
     }
 
     /** Waits until the action is complete everywhere, or a fault has killed the process. */
-    private void atOnce(List<SimMachine> machines, Function<SimMachine, CompletableFuture<Void>> action) {
+    void atOnce(List<SimMachine> machines, Function<SimMachine, CompletableFuture<Void>> action) {
         List<BooleanSupplier> complete = new ArrayList<>();
         for (SimMachine machine : machines) {
             rules.observe(machine);
@@ -288,8 +304,8 @@ final class OperatorRun {
         return CompletableFuture.completedFuture(null);
     }
 
-    private CompletableFuture<Void> refresh(SimMachine machine, List<Fault.Part> first, long awayMillis) {
-        return machine.refresh(first, awayMillis, this::settings);
+    CompletableFuture<Void> refresh(SimMachine machine, List<Fault.Part> first, long awayMillis) {
+        return machine.refresh(first, awayMillis, () -> settings(machine));
     }
 
     private void replace(SimMachine old) {
@@ -321,10 +337,10 @@ final class OperatorRun {
 
     private void retire(SimMachine machine) {
         tell(machine.name() + " is retired");
-        retired.put(machine, settings());
+        retired.put(machine, settings(machine));
         roster.remove(machine);
         if (isDurable() && roster.size() < 2) {
-            await("the vote is removed", this::adjustVoters);
+            await("the vote is removed", voters::adjust);
         }
         atOnce(List.of(machine), this::stop);
         // Until the others have the next view on disk, a crash makes them wait for a node that never returns.
@@ -432,7 +448,7 @@ final class OperatorRun {
         if (isDurable() && roster.size() < 2) {
             // A small durable group gives a joiner a vote.
             pass(2_000);
-            await("the vote is removed", this::adjustVoters);
+            await("the vote is removed", voters::adjust);
         }
         atOnce(List.of(machine), this::stop);
     }
@@ -540,9 +556,9 @@ final class OperatorRun {
         service.ifPresent(ReleaseRules::excuseLosses);
     }
 
-    private void maybeInjectFault() {
+    boolean maybeInjectFault() {
         if (!random.chance(0.5)) {
-            return;
+            return false;
         }
         if (!isDurable()) {
             excuseLosses();
@@ -555,6 +571,7 @@ final class OperatorRun {
             faultsEndNanos = Math.max(faultsEndNanos, beginNanos + millis * VirtualClock.MILLI);
             clock.at(beginNanos, () -> injectFault(millis));
         }
+        return true;
     }
 
     private void injectFault(long millis) {
@@ -589,6 +606,7 @@ final class OperatorRun {
         SimMachine machine = site.machine("n" + all.size());
         all.add(machine);
         roster.add(machine);
+        security.ifPresent(tasks -> tasks.provision(machine));
         return machine;
     }
 
@@ -596,15 +614,22 @@ final class OperatorRun {
         return random.pick(roster);
     }
 
-    private void start(SimMachine machine) {
-        machine.start(settings());
+    void start(SimMachine machine) {
+        machine.start(settings(machine));
     }
 
-    private CompletableFuture<Void> stop(SimMachine machine) {
+    CompletableFuture<Void> stop(SimMachine machine) {
         return machine.stop().thenRun(() -> {
             tell(machine.name() + " has stopped");
             rules.forget(machine);
         });
+    }
+
+    void stopAll() {
+        if (!isDurable()) {
+            excuseLosses();
+        }
+        atOnce(roster, this::stop);
     }
 
     private void kill(SimMachine machine, boolean losesPower) {
@@ -614,7 +639,7 @@ final class OperatorRun {
         rules.forget(machine);
     }
 
-    private GroupSettings settings() {
+    GroupSettings settings(SimMachine machine) {
         GroupSettings settings = GroupSettings.named("orders")
                 .protocol(stack.protocol())
                 .seeds(roster.stream().map(SimMachine::address).toArray(String[]::new))
@@ -628,14 +653,14 @@ final class OperatorRun {
         for (Map.Entry<String, String> setting : stack.settings().entrySet()) {
             settings = settings.with(stack.protocol() + "." + setting.getKey(), setting.getValue());
         }
-        return settings;
+        return security.isPresent() ? security.get().rules.settings(machine, settings) : settings;
     }
 
     private boolean isDurable() {
         return isDurable(stack);
     }
 
-    private static boolean isDurable(ProtocolStack stack) {
+    static boolean isDurable(ProtocolStack stack) {
         return stack.settings().containsValue("durable");
     }
 
@@ -689,9 +714,9 @@ final class OperatorRun {
     }
 
     /** Waits until the faults are over, all nodes are in one view, and none has a condition. */
-    private void heal() {
+    void heal() {
         pass((faultsEndNanos - clock.nowNanos()) / VirtualClock.MILLI + 1);
-        await("one healthy group", () -> isTogether() && adjustVoters() && (isHealthy() || awaitsEarlierRelease()));
+        await("one healthy group", () -> isTogether() && voters.adjust() && (isHealthy() || awaitsEarlierRelease()));
         if (!isHealthy()) {
             resolveReplay(service.orElseThrow());
             heal();
@@ -728,33 +753,7 @@ final class OperatorRun {
                         .isPresent();
     }
 
-    /** Gives the votes of a durable group to the machines that belong to it. Returns true if they have them. */
-    private boolean adjustVoters() {
-        Group group = group(roster.get(0));
-        if (!isDurable(group.stack())) {
-            return true;
-        }
-        Set<VoterId> wanted = roster.stream()
-                .flatMap(machine -> group.view().member(machine.name()).stream())
-                .map(VoterId::of)
-                .collect(Collectors.toSet());
-        Set<VoterId> voters = Set.copyOf(group.status().voters());
-        if (!voters.equals(wanted) && !isChangingVoters) {
-            isChangingVoters = true;
-            clock.after(300 * VirtualClock.MILLI, () -> isChangingVoters = false);
-            roster.get(0).execute(() -> group.changeVoters(namesOutside(voters, wanted), namesOutside(wanted, voters)));
-        }
-        return voters.equals(wanted);
-    }
-
-    private static Set<String> namesOutside(Set<VoterId> some, Set<VoterId> others) {
-        return some.stream()
-                .filter(voter -> !others.contains(voter))
-                .map(VoterId::name)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private void await(String what, BooleanSupplier isSo) {
+    void await(String what, BooleanSupplier isSo) {
         long limitNanos = Math.max(clock.nowNanos(), faultsEndNanos) + HEAL_MILLIS * VirtualClock.MILLI;
         while (!isSo.getAsBoolean()) {
             if (clock.nowNanos() > limitNanos) {
@@ -764,12 +763,13 @@ final class OperatorRun {
         }
     }
 
-    private void pass(long millis) {
+    void pass(long millis) {
         for (long left = millis; left > 0; left -= STEP_MILLIS) {
             clock.runUntil(clock.nowNanos() + Math.min(left, STEP_MILLIS) * VirtualClock.MILLI);
             for (SimMachine machine : roster) {
                 boolean isPaused = clock.nowNanos() <= pausedUntilNanos.getOrDefault(machine, 0L);
                 rules.step(machine, isPaused);
+                security.ifPresent(tasks -> tasks.rules.check(machine));
                 service.ifPresent(releases -> releases.step(machine, roster, isPaused));
             }
             if (clock.isExhausted()) {
@@ -780,7 +780,7 @@ final class OperatorRun {
 
     // ---- for the message of a failure
 
-    private void tell(String what) {
+    void tell(String what) {
         story.add(clock.nowNanos() / VirtualClock.MILLI + " ms: " + what);
         LOG.info("{}", story.get(story.size() - 1));
     }

@@ -31,6 +31,7 @@ final class SimNetwork {
     private final Map<String, SimUplink> uplinks = new HashMap<>();
     private final Map<String, Long> bandwidths = new HashMap<>();
     private final Set<FrameInFlight> frames = java.util.Collections.newSetFromMap(new java.util.IdentityHashMap<>());
+    private SimSite.Wiretap wiretap = (from, to, frame) -> {};
 
     SimNetwork(VirtualClock clock, SeededRandom random, NetworkConditions conditions, SlabLedger slabs) {
         this.clock = clock;
@@ -72,7 +73,15 @@ final class SimNetwork {
 
     Offer offer(SimEndpoint from, MemberId to, Frame frame) {
         SimLink link = links.get(new Ends(from.over(), from.id(), to));
-        return link == null ? Offer.UNREACHABLE : link.offer(frame);
+        Offer offer = link == null ? Offer.UNREACHABLE : link.offer(frame);
+        if (offer == Offer.ACCEPTED) {
+            wiretap.sent(from.id(), to, frame);
+        }
+        return offer;
+    }
+
+    void setWiretap(SimSite.Wiretap listener) {
+        wiretap = listener;
     }
 
     /**

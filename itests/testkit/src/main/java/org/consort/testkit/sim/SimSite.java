@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.consort.MemberId;
+import org.consort.spi.Frame;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.check.History;
@@ -60,6 +62,18 @@ public final class SimSite implements AutoCloseable {
      */
     public void setNameServer(Function<String, Optional<List<String>>> server) {
         context.nameServer = server;
+    }
+
+    /** Sees frames as an eavesdropper on the network does. */
+    @FunctionalInterface
+    public interface Wiretap {
+        /** A link has accepted this frame, which is valid only during the call. Must not throw. */
+        void sent(MemberId from, MemberId to, Frame frame);
+    }
+
+    /** Shows all later frames to the wiretap. */
+    public void setWiretap(Wiretap wiretap) {
+        context.network.setWiretap(wiretap);
     }
 
     /** Limits what a machine sends from now on, on all its links together. Frames wait for as long as it takes. */

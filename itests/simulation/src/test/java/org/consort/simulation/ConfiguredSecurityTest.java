@@ -1,0 +1,122 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.SecurityLevel;
+import org.consort.database.Database;
+import org.consort.database.machine.DatabaseFactory;
+import org.consort.quorum.QuorumFactory;
+import org.consort.simulation.SecurityRules.Configuration;
+import org.consort.testkit.sim.SimMachine;
+import org.consort.testkit.sim.SimSite;
+import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A durable node uses the level and the secrets of its configuration, whatever its log or a peer says. */
+class ConfiguredSecurityTest {
+
+    private static final Configuration ENCRYPTED =
+            Configuration.UNPROTECTED.withLevels(SecurityLevel.ENCRYPTED, SecurityLevel.ENCRYPTED);
+
+    private final SimSite site = new SimSite(1, List.of(new QuorumFactory()), List.of(new DatabaseFactory()));
+    private final SecurityRules rules = new SecurityRules(site.clock(), SecurityRules.Flaw.NONE, () -> 0);
+    private final SimMachine a = site.machine("a");
+    private final SimMachine b = site.machine("b");
+    private final SimMachine c = site.machine("c");
+    private GroupSettings settings = GroupSettings.named("orders")
+            .protocol("quorum")
+            .with("quorum.storage", "durable")
+            .seeds(a.address())
+            .with("found.delay.ms", "0");
+
+    @AfterEach
+    void close() {
+        site.close();
+    }
+
+    @Test
+    void a_group_that_is_encrypted_while_it_is_stopped_keeps_its_state_and_denies_a_stranger() {
+        start(Configuration.UNPROTECTED, a);
+        createTable(a, "payroll");
+        stop(a);
+
+        start(ENCRYPTED, a);
+        start(Configuration.UNPROTECTED, b);
+
+        assertEquals(Set.of("payroll"), tables(a));
+        assertEquals(1, group(a).view().size());
+        assertDenied(b);
+    }
+
+    @Test
+    void a_node_that_is_denied_does_not_join_a_stranger_without_the_secret() {
+        start(Configuration.UNPROTECTED, a);
+
+        start(ENCRYPTED, b);
+
+        assertEquals(1, group(a).view().size());
+        assertDenied(b);
+    }
+
+    @Test
+    void a_voter_that_was_down_while_the_secret_changed_rejoins_with_only_the_new_secret() {
+        settings = settings.seeds(a.address(), b.address(), c.address());
+        start(ENCRYPTED.withSecrets("k1"), a, b, c);
+        stop(c);
+        for (Configuration step : List.of(
+                ENCRYPTED.withSecrets("k1", "k2"), ENCRYPTED.withSecrets("k2", "k1"), ENCRYPTED.withSecrets("k2"))) {
+            List.of(a, b).forEach(machine -> rules.configure(machine, step));
+            pass(2_000);
+        }
+        createTable(a, "later");
+
+        start(ENCRYPTED.withSecrets("k2"), c);
+
+        assertEquals(Set.of("later"), tables(c));
+        assertEquals(3, group(c).status().voters().size());
+    }
+
+    private void start(Configuration configuration, SimMachine... machines) {
+        for (SimMachine machine : machines) {
+            rules.configure(machine, configuration);
+            machine.start(rules.settings(machine, settings));
+        }
+        pass(10_000);
+    }
+
+    private void stop(SimMachine machine) {
+        machine.stop();
+        pass(10_000);
+    }
+
+    private void createTable(SimMachine machine, String table) {
+        machine.execute(() -> group(machine).get(Database.class).create(table));
+        pass(500);
+    }
+
+    private static Set<String> tables(SimMachine machine) {
+        assertTrue(group(machine).status().isHealthy(), group(machine).status().conditions()::toString);
+        return group(machine).get(Database.class).tables().keySet();
+    }
+
+    private static void assertDenied(SimMachine machine) {
+        assertEquals(Group.State.JOINING, group(machine).state());
+        assertTrue(
+                group(machine).stateDetail().contains("the same 'security' setting and secrets"),
+                group(machine).stateDetail());
+    }
+
+    private static Group group(SimMachine machine) {
+        return machine.group().orElseThrow();
+    }
+
+    private void pass(long millis) {
+        site.clock().runUntil(site.clock().nowNanos() + millis * VirtualClock.MILLI);
+    }
+}

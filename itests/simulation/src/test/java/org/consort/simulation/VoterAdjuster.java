@@ -1,0 +1,50 @@
+package org.consort.simulation;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.consort.Group;
+import org.consort.VoterId;
+import org.consort.testkit.sim.SimMachine;
+import org.consort.testkit.sim.VirtualClock;
+
+/** Does what the operator of an {@link OperatorRun} does with {@code consort voters}. */
+final class VoterAdjuster {
+
+    private final VirtualClock clock;
+    private final List<SimMachine> roster;
+    private boolean isChangingVoters;
+
+    /** @param roster the machines that belong to the group; the list may change */
+    VoterAdjuster(VirtualClock clock, List<SimMachine> roster) {
+        this.clock = clock;
+        this.roster = roster;
+    }
+
+    /** Gives the votes of a durable group to the machines that belong to it. Returns true if they have them. */
+    boolean adjust() {
+        Group group = roster.get(0).group().orElseThrow();
+        if (!OperatorRun.isDurable(group.stack())) {
+            return true;
+        }
+        Set<VoterId> wanted = roster.stream()
+                .flatMap(machine -> group.view().member(machine.name()).stream())
+                .map(VoterId::of)
+                .collect(Collectors.toSet());
+        Set<VoterId> voters = Set.copyOf(group.status().voters());
+        if (!voters.equals(wanted) && !isChangingVoters) {
+            isChangingVoters = true;
+            clock.after(300 * VirtualClock.MILLI, () -> isChangingVoters = false);
+            roster.get(0).execute(() -> group.changeVoters(namesOutside(voters, wanted), namesOutside(wanted, voters)));
+        }
+        return voters.equals(wanted);
+    }
+
+    private static Set<String> namesOutside(Set<VoterId> some, Set<VoterId> others) {
+        return some.stream()
+                .filter(voter -> !others.contains(voter))
+                .map(VoterId::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}
