@@ -1,6 +1,7 @@
 package org.consort.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -148,7 +149,8 @@ class JoinTest {
         cluster.network.run(5_000);
 
         assertEquals(Group.State.JOINING, a.state());
-        assertTrue(a.stateDetail().contains("found=always"), a.stateDetail());
+        assertTrue(a.stateDetail().contains("Start the missing nodes"), a.stateDetail());
+        assertFalse(a.stateDetail().contains("always"), a.stateDetail());
         cluster.network.heal();
         cluster.awaitTogether("a", "b");
     }

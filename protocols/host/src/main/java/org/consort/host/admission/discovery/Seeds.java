@@ -385,15 +385,11 @@ public final class Seeds {
     }
 
     /**
-     * Advice for a group whose state is lost. It names {@code found=always} only if no node has answered: otherwise
-     * several nodes would print it, and an operator who followed them all could found several groups.
+     * Advice for a node that waits for silent seeds. It never names {@code found=always}: the other nodes may only be
+     * slow to start, and an operator who followed that advice at each of them would found several groups.
      */
     public String lostStateAdvice() {
-        return quorum > 0
-                        || all.values().stream()
-                                .anyMatch(seed -> seed.status == Status.NOT_IN || !seed.remedy.isEmpty())
-                ? ". If the missing nodes never return, see 'Starting over with an empty group' in docs/operations/blocked-groups.md"
-                : ". If the missing nodes never return, set found=always on one node; the group then starts empty, without its old state";
+        return ". Start the missing nodes, or wait for them. Only if they never return, see 'Starting over with an empty group' in docs/operations/blocked-groups.md";
     }
 
     /** Says which node founds the group, if this one is not {@linkplain #isFirst the first}. */

@@ -60,18 +60,6 @@ class SeedsTest {
         assertTrue(seeds.at("127.0.0.1:7800").isPresent());
     }
 
-    @Test
-    void found_always_is_not_suggested_once_another_node_has_answered() {
-        seeds.configure(List.of("127.0.0.1:7800", "b:7800", "c:7800"), Map.of());
-        seeds.newRound();
-        seeds.refused("b:7800", ConnectFailure.SILENT, "no route");
-        assertTrue(seeds.lostStateAdvice().contains("found=always"));
-
-        seeds.at("c:7800").orElseThrow().update(Seeds.Status.NOT_IN, "c is not in the group either");
-
-        assertEquals(false, seeds.lostStateAdvice().contains("found=always"));
-    }
-
     private boolean haveAllAnswered() {
         return seeds.unheard(Set.of(), Set.of()).equals(Unheard.NOBODY);
     }
