@@ -513,8 +513,8 @@ class RestartTest {
 
     @Test
     void force_is_suggested_only_when_a_majority_stays_out_of_reach() {
-        Consumer<Process> advises =
-                process -> assertTrue(process.group().stateDetail().contains("--force"));
+        Consumer<Process> advises = process ->
+                assertTrue(process.group().stateDetail().matches(".*Bring the missing nodes back.*--force.*"));
         Consumer<Process> doesNot =
                 process -> assertFalse(process.group().stateDetail().contains("--force"));
         new DurableScenario(1, 3)

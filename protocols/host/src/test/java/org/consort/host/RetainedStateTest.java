@@ -37,6 +37,7 @@ class RetainedStateTest {
         cluster.network.reporters.forget("a");
         cluster.kill("a");
         cluster.network.await("b looks for others", () -> b.stateDetail().contains("--force"));
+        assertTrue(b.stateDetail().matches(".*Bring the missing nodes back.*--force.*"), b.stateDetail());
         assertTrue(((HostedGroup) b).hasLastCopy());
 
         CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.changeStack(b.stack(), Force.IF_BLOCKED));

@@ -23,11 +23,12 @@ import org.consort.internal.Role;
 final class GroupHandlers {
 
     private static final String FORCE_WARNING = """
+            If members are missing, bring them back first. The group then continues by itself, and loses nothing.
             --force is for a group whose protocol can no longer order messages, because too many members are gone or the protocol has a bug.
             Every reachable member reports its log. The member with the longest log continues alone, on a new line.
             All others rejoin it, including those that return later, and first save their own state in a rescue file.
             Entries that only unreachable members had are lost, even if they were acknowledged. If those members are still running as a group,
-            everything that they order until they reconnect is lost too. Bring them back instead if you can.
+            everything that they order until they reconnect is lost too.
             A durable group gets a new ID instead: each other node joins only after you have moved its directory log-GROUP away.
             --force is refused while the protocol still orders messages, unless you add --insist.""";
 

@@ -155,8 +155,9 @@ final class StatusReporter implements MembershipListener {
         } else if (!stopped.isEmpty()) {
             boolean isFounding = state.voters().stage() == VoterSet.Stage.FOUNDING;
             String cause = isFounding ? "writes wait until all of static.members have a vote" : stopped;
+            // The cause may end with the advice to force the group.
             blocked = trouble.isEmpty()
-                    ? cause + (voterMissing.isRaised() ? "; " + voterMissing.message() : "")
+                    ? (voterMissing.isRaised() ? voterMissing.message() + "; " : "") + cause
                     : trouble;
         }
         context.status().state(blocked.isEmpty() ? Group.State.ACTIVE : Group.State.BLOCKED, blocked);

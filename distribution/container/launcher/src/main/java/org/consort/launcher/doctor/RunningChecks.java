@@ -15,6 +15,9 @@ import org.consort.launcher.client.AdminSocket;
 /** The problems that a running container reports, with remedies. */
 final class RunningChecks {
 
+    private static final String BRING_BACK =
+            "bring the missing nodes back: start them, or repair their network or disks; see docs/operations/blocked-groups.md";
+
     /** Part of a reason, and the remedy for it. The first match is used. */
     private static final List<List<String>> REMEDIES = List.of(
             List.of("same name as this node", "give each node a unique name in etc/org.consort.node.cfg"),
@@ -22,6 +25,10 @@ final class RunningChecks {
             List.of(
                     "another security level",
                     "use the same secret and security level on all members: see docs/operations/security-levels.md"),
+            List.of("Bring the missing nodes back", BRING_BACK),
+            List.of("too few of the voters", BRING_BACK),
+            List.of("is waiting for other voters", BRING_BACK),
+            List.of("may still have the group's state", BRING_BACK),
             List.of(
                     "not the first seed",
                     "start the node whose address is the first seed, or change the first seed on all nodes"),

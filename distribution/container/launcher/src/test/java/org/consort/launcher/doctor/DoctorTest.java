@@ -340,6 +340,16 @@ class DoctorTest {
         assertTrue(found.get(1).remedy().contains("a unique name"), found::toString);
     }
 
+    @Test
+    void the_remedy_for_a_blocked_group_is_to_bring_its_nodes_back() {
+        List<Finding> found = RunningChecks.read("""
+                {"groups":[{"group":"x","state":"BLOCKED","why":"too few of the voters [a, b, c] are reachable"},
+                {"group":"y","state":"JOINING","why":"this node waits for b, which may still have the group's state"}]}""");
+
+        assertEquals(2, found.size(), found::toString);
+        found.forEach(each -> assertTrue(each.remedy().startsWith("bring the missing nodes back"), each::toString));
+    }
+
     /** Sends the same response to each client, once it has sent something. */
     private static void answer(ServerSocket server, String words) {
         Thread thread = new Thread(

@@ -12,6 +12,7 @@ import org.consort.Receipt;
 import org.consort.StackChangeResult;
 import org.consort.host.admission.discovery.GroupSearch;
 import org.consort.host.admission.retained.RetainedState;
+import org.consort.host.base.metrics.ForceAdvice;
 import org.consort.host.durable.recovery.TransportRedirect;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
@@ -190,9 +191,9 @@ final class RetainedStateRestart {
 
     /** A sentence for the operator of a node that waits for others, and has the best copy in reach. */
     String adviceToForce() {
-        return ". This node has retained the group's state up to entry "
+        return ". " + ForceAdvice.BRING_BACK + ". This node has retained the group's state up to entry "
                 + retained.index()
-                + ". If nobody has newer state, continue with it: consort shell \"stack set " + context.name()
+                + ". Only if nobody has newer state, continue with it: consort shell \"stack set " + context.name()
                 + " " + (hasProtocolFailed() ? "PROTOCOL" : state.namedStack().protocol()) + " --force\"";
     }
 

@@ -177,7 +177,7 @@ public final class RecoveryPolicy {
                     Action.JOIN,
                     winner,
                     winner + " has retained the group's state, and continues with it once all nodes that may have"
-                            + " newer state have answered. If they never return, force it there");
+                            + " newer state have answered. Start them. Only if they never return, force the group there");
         } else if (!unheard.nodes().isEmpty()) {
             String names = String.join(", ", new TreeSet<>(unheard.nodes()));
             return new Decision(

@@ -1,19 +1,23 @@
-package org.consort.host.kernel.context;
+package org.consort.host.base.metrics;
 
 import java.util.Set;
 import java.util.TreeMap;
 import org.consort.ProtocolStack;
 
 /**
- * The texts that tell an operator how to force a group to continue.
+ * The texts that tell an operator what to do about a blocked group. Forcing can lose data, so it comes last.
  *
  * @param group the group's name
  * @param stack the group's current stack
  */
 public record ForceAdvice(String group, ProtocolStack stack) {
 
+    /** The first step for every group that waits for nodes. */
+    public static final String BRING_BACK =
+            "Bring the missing nodes back first: start them with their data directories, or repair the network";
+
     /**
-     * What an operator can do if the nodes that this one waits for never return, and what that may lose.
+     * What an operator can do about the nodes that this one waits for, and what forcing the group may lose.
      *
      * @param forgetful nodes that have returned without their files
      * @param unheard nodes outside the view that may have the group's state
@@ -23,11 +27,11 @@ public record ForceAdvice(String group, ProtocolStack stack) {
                 ? ""
                 : " and " + String.join(", ", unheard) + ", which may also have the group's state,";
         String condition = forgetful.isEmpty()
-                ? "If the missing nodes" + further + " never return, and do not continue without this one either"
+                ? "Only if the missing nodes" + further + " never return, and do not continue without this one either"
                 : String.join(", ", forgetful)
                         + " returned without files (see consort.data), and can't report who else may have the"
-                        + " group's state. If nobody has";
-        return condition + ", force the group with: " + command()
+                        + " group's state. Only if nobody has";
+        return BRING_BACK + ". " + condition + ", force the group with: " + command()
                 + ", or in an application with Group.changeStack or the Actuator endpoint. The group then continues with the state of the reachable"
                 + " nodes, and anything that only the others have is lost";
     }
