@@ -337,7 +337,7 @@ public interface Group extends Messenger {
 
     /**
      * Writes a backup of some parts of one model, for a reader who may not see the rest. After a restore, everything
-     * else is empty.
+     * else is empty. The backup records that it is partial.
      *
      * @param parts for the model {@code database}, each is a table's name or {@code TABLE/KEY}. Parts that don't exist
      *     are left out, as are locks

@@ -177,7 +177,7 @@ class FrozenFilesTest {
         }
         try (Disk disk = new JvmDisk(log);
                 OutputStream backup = Files.newOutputStream(release.resolve("backup"))) {
-            BackupFile.write(OfflineLog.read(disk), backup);
+            BackupFile.write(OfflineLog.read(disk), Instant.now(), backup);
         }
         Files.delete(log.resolve("lock"));
         copy(log, release.resolve(LOG));

@@ -492,13 +492,12 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     @Override
     public CompletableFuture<Receipt> backup(OutputStream out) {
-        return backup(out, state -> Optional.of(state.snapshot()));
+        return backup(out, LiveBackup.Content.ALL);
     }
 
     @Override
     public CompletableFuture<Receipt> backup(OutputStream out, String model, Set<String> parts) {
-        Set<String> wanted = Set.copyOf(parts);
-        return backup(out, state -> state.partialSnapshot(model, wanted));
+        return backup(out, LiveBackup.Content.of(model, parts));
     }
 
     private CompletableFuture<Receipt> backup(OutputStream out, LiveBackup.Content content) {

@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.consort.Delivery;
 import org.consort.Group;
+import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.wire.Entries;
+import org.consort.host.durable.backup.BackupFile;
+import org.consort.host.durable.backup.ReadOnlyDisk;
 import org.consort.host.durable.storage.LogFiles;
 import org.consort.spi.MalformedException;
 import org.junit.jupiter.api.Test;
@@ -293,10 +296,15 @@ class ModelFailureTest {
         return Files.readString(file, StandardCharsets.ISO_8859_1);
     }
 
-    private static Path partialFileOf(Group group) {
+    private static Path partialFileOf(Group group) throws IOException {
         List<Path> files = group.status().rescueFiles();
         assertEquals(1, files.size());
         assertTrue(files.get(0).toString().endsWith(".partial.backup"), files::toString);
+        Disk disk = new ReadOnlyDisk(files.get(0).getParent(), bytes -> {});
+        assertTrue(BackupFile.read(disk, files.get(0).getFileName().toString())
+                .label()
+                .orElseThrow()
+                .isPartial());
         return files.get(0);
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +111,7 @@ public final class BackupCommands {
             }
         });
         out.println("saved " + describe(saved) + " in " + file);
+        printLabel(saved, out);
     }
 
     private void restore(CommandLine line) throws IOException {
@@ -127,6 +129,7 @@ public final class BackupCommands {
             SavedState saved = create(log.resolve(LogFiles.BACKUP), to -> Files.copy(file, to));
             forceName(log);
             out.println("restored " + describe(saved) + " to " + log);
+            printLabel(saved, out);
             out.println("This node must be the first seed. Start it, and start the other nodes without their logs.");
             if ("durable".equals(saved.head().stack().settings().get("storage"))) {
                 out.println(
@@ -182,12 +185,17 @@ public final class BackupCommands {
             }
             if (verb.equals("verify")) {
                 out.println("no damage found: " + describe(saved));
+                printLabel(saved, out);
             } else if (verb.equals("dump")) {
+                printLabel(saved, errors);
                 saved.dump(out::println);
             } else if (line.has("--to")) {
                 Path file = path(line.value("--to").orElseThrow());
-                out.println("saved " + describe(create(file, to -> BackupFile.write(saved, to))) + " in " + file);
+                SavedState copy = create(file, to -> BackupFile.write(saved, Instant.now(), to));
+                out.println("saved " + describe(copy) + " in " + file);
+                printLabel(copy, out);
             } else {
+                printLabel(saved, errors);
                 printRows(OfflineModel.load(saved, Database.class));
             }
         }
@@ -256,6 +264,10 @@ public final class BackupCommands {
 
     private static String describe(SavedState saved) {
         return "group '" + saved.group() + "' up to index " + saved.lastIndex();
+    }
+
+    private static void printLabel(SavedState saved, PrintStream to) {
+        saved.label().ifPresent(label -> to.println("The backup was " + label.describe() + "."));
     }
 
     private static String checkGroup(String name) {

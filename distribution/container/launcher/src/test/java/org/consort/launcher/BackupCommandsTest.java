@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -126,6 +127,19 @@ class BackupCommandsTest {
     }
 
     @Test
+    void a_backup_records_its_time_and_a_copy_keeps_it() throws IOException {
+        clockAheadMillis = Instant.parse("2100-01-01T00:00:00Z").toEpochMilli() - System.currentTimeMillis() + 1_000;
+        Path later = backup("later");
+        Path copy = folder.resolve("copy");
+        run(0, "log", "export", later, "--to", copy);
+
+        for (String said : List.of(run(0, "log", "verify", copy), run(0, "restore", later, "--to", log("new")))) {
+            assertContains("The backup was taken at 2100-01-01T00:0", said);
+            assertContains("Z, and complete.", said);
+        }
+    }
+
+    @Test
     void a_partial_backup_has_no_other_model_and_can_be_restored() throws IOException {
         database.create("other").join();
         database.put("t", Key.of("other"), new byte[1]).join();
@@ -135,6 +149,10 @@ class BackupCommandsTest {
             group.backup(out, "database", Set.of("t/k", "t/absent")).join();
         }
         assertFalse(run(0, "log", "dump", file).contains("faulty"));
+        String partial = "partial: it lacks everything but some parts of the model 'database'";
+        assertContains(partial, run(0, "log", "verify", file));
+        assertContains(partial, run(0, "log", "export", file));
+        assertContains(partial, run(0, "restore", file, "--to", log("unused")));
 
         restore(file, "new");
         assertEquals("saved", value(database));
@@ -256,9 +274,11 @@ class BackupCommandsTest {
         return (Environment) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Environment.class},
-                (proxy, method, arguments) -> method.getName().equals("timeBasedId")
-                        ? (Object) (real.timeBasedId() + (clockAheadMillis << Short.SIZE))
-                        : method.invoke(real, arguments));
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "timeBasedId" -> (Object) (real.timeBasedId() + (clockAheadMillis << Short.SIZE));
+                    case "wallClockMillis" -> (Object) (real.wallClockMillis() + clockAheadMillis);
+                    default -> method.invoke(real, arguments);
+                });
     }
 
     private static <T> List<T> load(Class<T> type) {

@@ -8,9 +8,11 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.wire.StreamFraming;
@@ -25,9 +27,9 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.UndeliveredTail;
 
 /**
- * The format of a backup: a line of text; then, as parts of {@link StreamFraming}, the group's name, the snapshot, each
- * later block or view, and an empty part; zeros up to a multiple of 512 bytes; the SHA-256 of all that. {@code etcdctl}
- * requires such an end.
+ * The format of a backup: a line of text; then, as parts of {@link StreamFraming}, the group's name, the
+ * {@link BackupLabel}, the snapshot, each later block or view, and an empty part; zeros up to a multiple of 512 bytes;
+ * the SHA-256 of all that. {@code etcdctl} requires such an end.
  */
 public final class BackupFile {
     private static final FileFormat FORMAT = new FileFormat("Consort backup 1\n");
@@ -38,12 +40,22 @@ public final class BackupFile {
 
     private BackupFile() {}
 
-    /** Writes a backup of this state, and flushes the stream. */
-    public static void write(SavedState state, OutputStream to) throws IOException {
-        write(state.group(), out -> state.snapshot().read(in -> in.transferTo(out)), state.tail(), to);
+    /**
+     * Writes a backup of this state, and flushes the stream.
+     *
+     * @param now the time of the backup, unless the state is from a backup itself and keeps its label
+     */
+    public static void write(SavedState state, Instant now, OutputStream to) throws IOException {
+        BackupLabel label = state.label().orElse(new BackupLabel(now, ""));
+        write(state.group(), label, out -> state.snapshot().read(in -> in.transferTo(out)), state.tail(), to);
     }
 
-    static void write(String group, SnapshotFile.Content snapshot, List<UndeliveredTail.Entry> tail, OutputStream to)
+    static void write(
+            String group,
+            BackupLabel label,
+            SnapshotFile.Content snapshot,
+            List<UndeliveredTail.Entry> tail,
+            OutputStream to)
             throws IOException {
         MessageDigest digest = Digests.sha256();
         AtomicLong length = new AtomicLong();
@@ -58,6 +70,7 @@ public final class BackupFile {
                 BUFFER_BYTES);
         out.write(FORMAT.bytes());
         StreamFraming.write(out, group.getBytes(StandardCharsets.UTF_8));
+        StreamFraming.write(out, label.write(new ByteWriter()).toBytes());
         OutputStream part = StreamFraming.to(out);
         snapshot.writeTo(part);
         part.close();
@@ -82,11 +95,13 @@ public final class BackupFile {
         SavedState.Source snapshot = use -> {
             try (InputStream in = new BufferedInputStream(disk.open(file), BUFFER_BYTES)) {
                 readGroup(in);
+                readPart(in);
                 use.read(StreamFraming.from(in));
             }
         };
         try (InputStream in = new BufferedInputStream(disk.open(file), BUFFER_BYTES)) {
             String group = readGroup(in);
+            BackupLabel label = BackupLabel.read(ByteReader.of(readPart(in)));
             InputStream state = StreamFraming.from(in);
             GroupSnapshot.Head head = GroupSnapshot.readHead(state);
             StreamFraming.skip(state);
@@ -94,7 +109,7 @@ public final class BackupFile {
             for (byte[] part = readPart(in); part.length > 0; part = readPart(in)) {
                 tail.add(TailCodec.read(ByteReader.of(part)));
             }
-            return new SavedState(group, snapshot, head, tail, Long.MAX_VALUE);
+            return new SavedState(group, Optional.of(label), snapshot, head, tail, Long.MAX_VALUE);
         } catch (MalformedException e) {
             throw new IOException(
                     file + " can't be decoded: " + e.getMessage() + "; was it written by another version?", e);

@@ -83,10 +83,11 @@ public final class BackupRestore {
                 .filter(name -> !state.levels().has(name))
                 .toList();
         LOG.warn(
-                "CONSORT-H420 group={} is founded from a backup that ends at index {}, with stack \"{}\"{}",
+                "CONSORT-H420 group={} is founded from a backup that ends at index {}, with stack \"{}\". The backup was {}{}",
                 context.name(),
                 saved.lastIndex(),
                 state.namedStack(),
+                saved.label().orElseThrow().describe(),
                 absent.isEmpty() ? "" : ". These models are not in the backup, and start empty: " + absent);
         membership.found(line, saved.lastIndex() + 1, state.view().nextOrdinal());
         // A group without entries would yield to any other, and not count as the last copy of anything.

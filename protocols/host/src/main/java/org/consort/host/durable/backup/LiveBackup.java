@@ -2,11 +2,14 @@ package org.consort.host.durable.backup;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.host.kernel.context.MemberContext;
@@ -19,10 +22,23 @@ import org.consort.spi.ValueFuture;
 public final class LiveBackup {
     private final AtomicBoolean isWriting = new AtomicBoolean();
 
-    /** Chooses what a backup contains. */
-    public interface Content {
-        /** Empty if the state has no such parts. Group's thread. */
-        Optional<GroupSnapshot> capture(GroupState state);
+    /**
+     * What a backup contains.
+     *
+     * @param capture returns an empty value if the state has no such parts. Group's thread
+     * @param omitted see {@link BackupLabel#omitted}
+     */
+    public record Content(Function<GroupState, Optional<GroupSnapshot>> capture, String omitted) {
+        /** The whole state. */
+        public static final Content ALL = new Content(state -> Optional.of(state.snapshot()), "");
+
+        /** Some parts of one model. */
+        public static Content of(String model, Set<String> parts) {
+            Set<String> wanted = Set.copyOf(parts);
+            return new Content(
+                    state -> state.partialSnapshot(model, wanted),
+                    "everything but some parts of the model '" + model + "'");
+        }
     }
 
     /** Takes a backup once the member has reached a read point. See {@link org.consort.Group#backup}. */
@@ -60,7 +76,7 @@ public final class LiveBackup {
         Receipt at = new Receipt(state.epoch(), state.lastIndex());
         GroupSnapshot snapshot;
         try {
-            snapshot = content.capture(state).orElse(null);
+            snapshot = content.capture().apply(state).orElse(null);
         } catch (RuntimeException | Error e) {
             then.accept(failure(e));
             throw e;
@@ -71,6 +87,8 @@ public final class LiveBackup {
             return;
         }
         isWriting.set(true);
+        BackupLabel label =
+                new BackupLabel(Instant.ofEpochMilli(context.environment().wallClockMillis()), content.omitted());
         WatchedStream watched = new WatchedStream(out);
         watched.watch(context, () -> {
             snapshot.discard();
@@ -80,7 +98,7 @@ public final class LiveBackup {
         context.executors().workers().execute(() -> {
             Outcome<Receipt> outcome = new Outcome.Done<>(at, at);
             try {
-                BackupFile.write(context.name(), snapshot::writeTo, List.of(), watched);
+                BackupFile.write(context.name(), label, snapshot::writeTo, List.of(), watched);
             } catch (IOException | RuntimeException | Error e) {
                 snapshot.discard();
                 outcome = failure(e);

@@ -74,6 +74,7 @@ public final class OfflineLog {
         // The instance stays open, because the tail borrows its slabs. They are on the heap.
         return new SavedState(
                 owner.group(),
+                Optional.empty(),
                 use -> SnapshotFile.read(disk, files.snapshotFile(), use),
                 head,
                 tail,

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.consort.Member;
@@ -20,13 +21,19 @@ import org.consort.spi.protocol.UndeliveredTail;
  * The entries stay unapplied, so making a backup from a log needs no model.
  *
  * @param group the group's name
+ * @param label of a backup; empty for a log
  * @param snapshot in the format of {@link GroupSnapshot}; its checksum has been verified
  * @param head of the snapshot
  * @param tail atomic blocks and views
  * @param committedIndex later entries may or may not have been committed
  */
 public record SavedState(
-        String group, Source snapshot, GroupSnapshot.Head head, List<UndeliveredTail.Entry> tail, long committedIndex) {
+        String group,
+        Optional<BackupLabel> label,
+        Source snapshot,
+        GroupSnapshot.Head head,
+        List<UndeliveredTail.Entry> tail,
+        long committedIndex) {
 
     /** Bytes that can be read several times. */
     public interface Source {
@@ -60,7 +67,7 @@ public record SavedState(
             }
             left -= entry.indexes();
         }
-        return new SavedState(group, snapshot, head, kept, committedIndex);
+        return new SavedState(group, label, snapshot, head, kept, committedIndex);
     }
 
     private static Block prefix(Block block, int entries) {

@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -225,7 +226,7 @@ public final class StateRescue {
         try {
             Map<String, Spool> models = copy.spooled();
             List<String> incomplete = copy.incompleteModels(models);
-            Path file = write(copy.head(), models, incomplete.isEmpty());
+            Path file = write(copy.head(), models, incomplete);
             if (pending.remove(copy) && pending.isEmpty()) {
                 groupContext.status().rescueFails(Optional.empty());
                 nonePending.complete(null);
@@ -246,8 +247,11 @@ public final class StateRescue {
     }
 
     /** The file appears atomically, and never replaces another one. */
-    private Path write(GroupSnapshot.Head head, Map<String, Spool> models, boolean isComplete) throws IOException {
-        String suffix = isComplete ? "" : ".partial";
+    private Path write(GroupSnapshot.Head head, Map<String, Spool> models, List<String> incomplete) throws IOException {
+        BackupLabel label = new BackupLabel(
+                Instant.ofEpochMilli(groupContext.environment().wallClockMillis()),
+                incomplete.isEmpty() ? "" : "the state, or the latest entries, of the models " + incomplete);
+        String suffix = label.isPartial() ? ".partial" : "";
         Path directory = groupContext.environment().dataDirectory().path();
         String name = "rescue-" + group + "-" + Long.toHexString(head.view().line()) + "-" + head.lastIndex() + suffix;
         Path file = directory.resolve(name + ".backup");
@@ -259,6 +263,7 @@ public final class StateRescue {
             try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
                 BackupFile.write(
                         group,
+                        label,
                         GroupSnapshot.ofSpools(head, models)::writeTo,
                         List.of(),
                         Channels.newOutputStream(channel));

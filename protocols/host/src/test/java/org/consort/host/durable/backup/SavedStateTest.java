@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -35,7 +36,7 @@ class SavedStateTest {
                 List.of(new Member(0, new MemberId("a", 1), Map.of(), Map.of())));
         GroupSnapshot.Head head =
                 new GroupSnapshot.Head(1, 10, ProtocolStack.of("quorum"), view, new byte[0], new byte[0], List.of());
-        SavedState all = new SavedState("g", use -> {}, head, List.of(three, three, three), 19);
+        SavedState all = new SavedState("g", Optional.empty(), use -> {}, head, List.of(three, three, three), 19);
 
         List<Integer> lengths = new ArrayList<>();
         all.until(15).replay((block, index) -> lengths.add(block.length()), next -> {});
