@@ -1704,7 +1704,7 @@ components:
             properties:
               name: { type: string }
               role: { enum: [voter, learner] }
-              state: { enum: [leader, follower, missing, unknown], description: "unknown unless this node is active" }
+              state: { enum: [leader, follower, missing, unknown], description: "missing for a voter that is not in the view, or whose log is not on disk. unknown unless this node is active" }
               disk: { $ref: "#/components/schemas/Hex" }
     StackProposal:
       type: object

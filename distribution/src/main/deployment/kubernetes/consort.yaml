@@ -59,7 +59,7 @@ metadata:
   name: consort
   labels: {app.kubernetes.io/name: consort}
 spec:
-  # One node at a time; the next only when the previous one is back in its groups.
+  # One node at a time; the next only when the previous one is back in its groups, and its vote counts.
   maxUnavailable: 1
   selector:
     matchLabels: {app.kubernetes.io/name: consort}

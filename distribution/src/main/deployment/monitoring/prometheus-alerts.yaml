@@ -72,7 +72,7 @@ groups:
           summary: "The state of group {{ $labels.group }} takes at least 90 % of its memory budget"
       - alert: ConsortGroupCondition
         # The excluded conditions have their own alerts.
-        expr: consort_group_condition{condition!~"unavailable|disk_failing|voter_missing|store_nearly_full"} == 1
+        expr: consort_group_condition{condition!~"unavailable|disk_failing|not_voting|voter_missing|store_nearly_full"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:

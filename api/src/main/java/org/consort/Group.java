@@ -82,6 +82,12 @@ public interface Group extends Messenger {
              */
             MODEL_STARTING,
             /**
+             * This node has the name of a voter, or is about to become one, but its vote does not count: its log is not
+             * on disk, or it runs with another disk. The node serves requests, but is not {@linkplain Status#isReady
+             * ready}, because stopping another voter could block the group.
+             */
+            NOT_VOTING,
+            /**
              * A callback blocks at this node, or submissions wait for the callbacks of some member. The message names
              * it.
              */
@@ -97,7 +103,7 @@ public interface Group extends Messenger {
              * first secret. The links keep their previous secret.
              */
             SECRETS_NOT_APPLIED,
-            /** A voter is not in the view. */
+            /** A voter is not in the view, or its log is not on disk. */
             VOTER_MISSING,
             /**
              * The state takes at least 90 % of the memory budget, or a model is close to its own limit. The message
@@ -125,6 +131,8 @@ public interface Group extends Messenger {
      *     {@link State#ACTIVE}
      * @param voters those of a durable group, running or not. Empty for a group in memory, and until this node knows
      *     them
+     * @param missingVoters the voters that are not in the view, or whose logs are not on disk: they are still being
+     *     written, or the disk is failing. It may be out of date while this node is {@link State#JOINING}
      * @param versions sorted by module; empty until this node has joined
      * @param conditions the most urgent one first; empty if all is well
      * @param hasLastCopy whether the group's state is in memory, and no other node in reach has it
@@ -138,6 +146,7 @@ public interface Group extends Messenger {
             Optional<View> view,
             Optional<MemberId> leader,
             List<VoterId> voters,
+            List<VoterId> missingVoters,
             List<VersionLevel> versions,
             List<Condition> conditions,
             boolean hasLastCopy,
@@ -148,6 +157,7 @@ public interface Group extends Messenger {
         /** Copies the lists. */
         public Status {
             voters = List.copyOf(voters);
+            missingVoters = List.copyOf(missingVoters);
             versions = List.copyOf(versions);
             conditions = List.copyOf(conditions);
             rescueFiles = List.copyOf(rescueFiles);
@@ -160,6 +170,7 @@ public interface Group extends Messenger {
                     view,
                     Optional.empty(),
                     voters,
+                    missingVoters,
                     versions,
                     why,
                     hasLastCopy,
@@ -178,9 +189,13 @@ public interface Group extends Messenger {
             return !has(Condition.Kind.MODEL_FAILED) && !has(Condition.Kind.MODEL_STARTING);
         }
 
-        /** Whether this node is active, and {@linkplain #areModelsReady its models are ready}. It may have warnings. */
+        /**
+         * Whether a rolling restart may continue with the next node: this one is active, {@linkplain #areModelsReady
+         * its models are ready}, and it is not a {@linkplain Condition.Kind#NOT_VOTING missing voter}. It may have
+         * warnings.
+         */
         public boolean isReady() {
-            return state == State.ACTIVE && areModelsReady();
+            return state == State.ACTIVE && areModelsReady() && !has(Condition.Kind.NOT_VOTING);
         }
 
         /** Whether this node is active, and has nothing to report. */
@@ -195,7 +210,8 @@ public interface Group extends Messenger {
         public int failureTolerance() {
             return state != State.ACTIVE
                     ? 0
-                    : view.map(last -> last.failureTolerance(voters)).orElse(0);
+                    : view.map(last -> last.failureTolerance(voters, missingVoters))
+                            .orElse(0);
         }
     }
 

@@ -130,12 +130,13 @@ public record View(
      * How many of these members may fail at once without a report of their deaths, so that the others still continue.
      *
      * @param voters those of a durable group; empty if the policy decides
+     * @param missing the voters that don't count even if they are members
      */
-    public int failureTolerance(List<VoterId> voters) {
+    public int failureTolerance(List<VoterId> voters, List<VoterId> missing) {
         long spare;
         if (!voters.isEmpty()) {
             spare = voters.stream()
-                            .filter(voter -> voter.memberOf(this).isPresent())
+                            .filter(voter -> voter.memberOf(this).isPresent() && !missing.contains(voter))
                             .count()
                     - voters.size() / 2;
         } else if (policy == Policy.STATIC) {

@@ -29,6 +29,7 @@ import org.consort.host.base.wire.JoinResponse;
 import org.consort.host.base.wire.LastView;
 import org.consort.host.base.wire.LogAnnouncement;
 import org.consort.host.base.wire.LogPosition;
+import org.consort.host.base.wire.LogStatus;
 import org.consort.host.base.wire.MemberReport;
 import org.consort.host.base.wire.StackEntry;
 import org.consort.host.base.wire.StateCopy;
@@ -179,7 +180,8 @@ class FrozenFramesTest {
         List<String> models = List.of("database/1.0");
         List<String> names = List.of("b", "c");
         return List.of(
-                new Sample<>(new Heartbeat(active, true, 20, 21), Heartbeat::read, Heartbeat::write),
+                new Sample<>(
+                        new Heartbeat(active, true, 20, 21, LogStatus.UNWRITTEN), Heartbeat::read, Heartbeat::write),
                 new Sample<>(
                         new JoinRequest(
                                 member,

@@ -33,8 +33,10 @@ class ReportedStateTest {
 
         runOnDisk(schedule);
 
-        List<String> ofB =
-                hearing.heard.stream().filter(one -> one.startsWith("b ACTIVE")).toList();
+        // Meanwhile, and at the start, its vote does not count.
+        List<String> ofB = hearing.heard.stream()
+                .filter(one -> one.startsWith("b ACTIVE") && !one.contains("vote"))
+                .toList();
         assertEquals(3, ofB.size(), hearing.heard::toString);
         assertEquals("b ACTIVE ", ofB.get(0));
         assertTrue(ofB.get(1).startsWith("b ACTIVE this member's disk is failing: "), ofB::toString);

@@ -166,6 +166,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
                     status.view(),
                     status.leader(),
                     voters,
+                    List.of(),
                     status.versions(),
                     status.conditions(),
                     status.hasLastCopy(),

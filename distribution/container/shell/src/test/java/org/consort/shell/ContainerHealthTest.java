@@ -40,6 +40,7 @@ class ContainerHealthTest {
                         List.of(),
                         List.of(),
                         List.of(),
+                        List.of(),
                         false,
                         List.of(),
                         Duration.ZERO,
@@ -72,13 +73,14 @@ class ContainerHealthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"MODEL_FAILED, false", "MODEL_STARTING, false", "MODEL_DEGRADED, true"})
+    @CsvSource({"MODEL_FAILED, false", "MODEL_STARTING, false", "MODEL_DEGRADED, true", "NOT_VOTING, true"})
     void a_node_has_started_only_when_its_models_serve(Group.Condition.Kind kind, boolean hasStarted)
             throws InterruptedException {
         Group.Status status = new Group.Status(
                 Group.State.ACTIVE,
                 Optional.empty(),
                 Optional.empty(),
+                List.of(),
                 List.of(),
                 List.of(),
                 List.of(new Group.Condition(kind, "planted")),

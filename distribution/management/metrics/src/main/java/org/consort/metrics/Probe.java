@@ -27,7 +27,10 @@ enum Probe {
             }
         }
     },
-    /** Whether the node is in all configured groups, none of them is blocked, and their models and features run. */
+    /**
+     * Whether the node is in all configured groups, none of them is blocked or lacks this node's vote, and their models
+     * and features run.
+     */
     READY {
         @Override
         void collectFaults(MonitoredNode node, List<String> faults) {
@@ -42,9 +45,11 @@ enum Probe {
                     faults.add("group '" + group.name() + "' is " + status.state());
                 } else if (!node.featureReaders().isEmpty() && lacksFeatures(group)) {
                     faults.add("the features of group '" + group.name() + "' are not running");
-                } else if (!status.isReady()) {
+                } else if (!status.areModelsReady()) {
                     faults.add("a model of group '" + group.name() + "' "
                             + (status.has(Group.Condition.Kind.MODEL_FAILED) ? "has failed" : "is starting"));
+                } else if (!status.isReady()) {
+                    faults.add("the vote of this node in group '" + group.name() + "' does not count");
                 }
             }
             missing.forEach(name -> faults.add("group '" + name + "' is not open"));

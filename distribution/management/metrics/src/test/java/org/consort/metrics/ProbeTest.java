@@ -66,10 +66,10 @@ class ProbeTest {
             value = {
                 "MODEL_FAILED, false, a model of group 'orders' has failed",
                 "MODEL_STARTING, false, a model of group 'orders' is starting",
+                "NOT_VOTING, false, the vote of this node in group 'orders' does not count",
                 "MODEL_DEGRADED, true, group 'orders' is ACTIVE with a warning"
             })
-    void a_condition_of_a_model_fails_the_probes_for_its_kind(
-            Group.Condition.Kind kind, boolean isReady, String fault) {
+    void a_condition_fails_the_probes_for_its_kind(Group.Condition.Kind kind, boolean isReady, String fault) {
         Group.Status status =
                 single.group.status().withState(Group.State.ACTIVE, List.of(new Group.Condition(kind, "planted")));
         InvocationHandler withCondition = (self, method, arguments) ->

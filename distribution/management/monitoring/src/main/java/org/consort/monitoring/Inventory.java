@@ -425,7 +425,7 @@ public final class Inventory {
             }
             if (status.state() != Group.State.ACTIVE) {
                 facts.put("state", "unknown");
-            } else if (members.contains(node)) {
+            } else if (members.contains(node) && !status.missingVoters().contains(node)) {
                 facts.put(
                         "state",
                         status.leader()

@@ -41,7 +41,7 @@ public final class MetricCatalogue {
             gauge(
                     "consort_group_voters_missing",
                     "voters.missing",
-                    "Number of voters of a durable group that are not in this node's view."),
+                    "Number of voters of a durable group that are not in this node's view, or whose logs are not on disk."),
             gauge(
                     "consort_group_rescue_files",
                     "rescue.files",

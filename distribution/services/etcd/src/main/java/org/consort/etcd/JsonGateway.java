@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consort.Group;
 import org.consort.Outcome;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -107,12 +108,13 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         } else if (path.equals("/livez")) {
             probe(call, isHealthy(true), "this node has left its group");
         } else if (path.equals("/readyz")) {
+            Group.Status status = store.group().status();
             probe(
                     call,
-                    store.isJoining() || !store.group().status().areModelsReady()
+                    store.isJoining() || !status.areModelsReady() || status.has(Group.Condition.Kind.NOT_VOTING)
                             ? CompletableFuture.completedFuture(false)
                             : isHealthy(hasParameter(request, "exclude", "linearizable_read")),
-                    "this node is joining, can't reach a majority, or has a model that does not serve");
+                    "this node is joining, can't reach a majority, is a missing voter, or has a model that does not serve");
         } else if (path.equals("/metrics")) {
             call.respond(
                     HttpResponseStatus.OK,

@@ -103,6 +103,7 @@ public final class StubGroup implements Group {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 false,
                 List.of(),
                 Duration.ofSeconds(2),

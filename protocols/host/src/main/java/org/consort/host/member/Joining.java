@@ -29,6 +29,7 @@ abstract sealed class Joining implements Role {
         routes.fromPeer(FrameKind.HEARTBEAT, (from, in, now) -> {
             Heartbeat heartbeat = Heartbeat.read(in);
             parts.cleanup.onHeartbeat(from, heartbeat);
+            parts.logs.onHeartbeat(from.id, heartbeat, now);
             parts.joiner.onHeartbeat(from.id, from.path(), from.address(), heartbeat, now);
         });
     }

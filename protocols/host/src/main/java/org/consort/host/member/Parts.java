@@ -111,6 +111,7 @@ final class Parts {
     final EpochCleanup cleanup;
     final Ejection ejection;
     final MemberStatistics statistics;
+    final MemberLogs logs;
     final StatusReporter reporter;
 
     /** @param learned addresses at which earlier incarnations have met the group */
@@ -194,7 +195,8 @@ final class Parts {
         ejection = new Ejection(context, state, peers, submissions, sponsor, votes);
         ResponseTimeout response = new ResponseTimeout(timing.responseNanos(), timing.suspicionNanos());
         statistics = new MemberStatistics(context, state, peers, sender, detector, silence, response, epochs);
-        reporter = new StatusReporter(context, state, orderingWatchdog, this::stallAdvice);
+        logs = new MemberLogs(context, state, peers, storage, heartbeats);
+        reporter = new StatusReporter(context, state, logs, orderingWatchdog, this::stallAdvice);
 
         submissions.timed(context::now, groupContext.counters().latencies()::add);
         submissions.budget(groupContext.memory()::messageBytes, groupContext.memory()::outgoingBytes);
@@ -208,7 +210,7 @@ final class Parts {
     private void subscribe() {
         membership.subscribe(recovery, retention);
         membership.subscribe(sponsor, statistics, admission, crashReports, cleanup, driver, reads, merge, votes);
-        membership.subscribe(direct, upgrade, reporter, stackChange, heartbeats, protocolUpdate);
+        membership.subscribe(direct, upgrade, logs, reporter, stackChange, heartbeats, protocolUpdate);
     }
 
     // ---- calls from lower parts to higher ones

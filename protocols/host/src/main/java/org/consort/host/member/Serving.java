@@ -46,6 +46,7 @@ final class Serving implements Role {
 
     private void heartbeat(Peer from, Heartbeat heartbeat, long nowNanos) {
         parts.cleanup.onHeartbeat(from, heartbeat);
+        parts.logs.onHeartbeat(from.id, heartbeat, nowNanos);
         parts.retention.onHeartbeat(from.id, heartbeat);
         parts.sponsor.onHeartbeat(from.id, heartbeat, nowNanos);
         parts.heartbeats.onHeartbeat(from, heartbeat, parts.merge::onHeartbeat, nowNanos);
@@ -80,6 +81,8 @@ final class Serving implements Role {
             parts.ejection.tick(now);
         }
         if (!parts.context.hasEnded()) {
+            parts.logs.tick(now);
+            parts.reporter.checkVoters();
             parts.reporter.checkStore();
             parts.backpressure.tick(now);
         }

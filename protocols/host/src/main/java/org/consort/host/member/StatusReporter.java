@@ -1,12 +1,14 @@
 package org.consort.host.member;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.Group.Condition.Kind;
 import org.consort.View;
+import org.consort.VoterId;
 import org.consort.host.base.metrics.Conditions;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.MembershipListener;
@@ -26,10 +28,12 @@ final class StatusReporter implements MembershipListener {
 
     private final MemberContext context;
     private final GroupState state;
+    private final MemberLogs logs;
     private final OrderingWatchdog orderingWatchdog;
     private final Supplier<String> advice;
     private final Conditions.Source policyDiffers;
     private final Conditions.Source voterMissing;
+    private final Conditions.Source notVoting;
     private final Conditions.Source storeNearlyFull;
     private final Conditions.Source securityTransition;
     private final Conditions.Source secretsNotApplied;
@@ -37,13 +41,19 @@ final class StatusReporter implements MembershipListener {
 
     /** @param advice what an operator can do about a stall, to be appended to its reason */
     StatusReporter(
-            MemberContext context, GroupState state, OrderingWatchdog orderingWatchdog, Supplier<String> advice) {
+            MemberContext context,
+            GroupState state,
+            MemberLogs logs,
+            OrderingWatchdog orderingWatchdog,
+            Supplier<String> advice) {
         this.context = context;
         this.state = state;
+        this.logs = logs;
         this.orderingWatchdog = orderingWatchdog;
         this.advice = advice;
         this.policyDiffers = context.conditions().source(Kind.POLICY_DIFFERS);
         this.voterMissing = context.conditions().source(Kind.VOTER_MISSING);
+        this.notVoting = context.conditions().source(Kind.NOT_VOTING);
         this.storeNearlyFull = context.conditions().source(Kind.STORE_NEARLY_FULL);
         this.securityTransition = context.conditions().source(Kind.SECURITY_TRANSITION);
         this.secretsNotApplied = context.conditions().source(Kind.SECRETS_NOT_APPLIED);
@@ -52,7 +62,8 @@ final class StatusReporter implements MembershipListener {
     @Override
     public void joined(View view) {
         context.notes().wasWith(List.of());
-        context.status().voters(state.voters().ids());
+        // Before the node is active, so that it never looks ready without its vote.
+        reportVoters();
         context.status().leader(state.protocol().leader(view));
         context.status()
                 .entered(
@@ -71,37 +82,70 @@ final class StatusReporter implements MembershipListener {
         }
         policyDiffers.set(policyWarning);
         report();
-        checkVoters();
     }
 
-    /** Called when the voters or the view have changed. */
+    /** Called when the voters or the view have changed, and at every tick of a member. */
     void checkVoters() {
-        context.status().voters(state.voters().ids());
-        if (context.status().state() != Group.State.JOINING) {
-            voterMissing.set(voterWarning(state.voters(), state.view()));
+        if (context.status().state() == Group.State.JOINING) {
+            List<VoterId> voters = state.voters().ids();
+            Optional<View> last = context.status().view();
+            List<VoterId> outside = voters.stream()
+                    .filter(voter -> last.flatMap(voter::memberOf).isEmpty())
+                    .toList();
+            context.status().voters(voters, outside);
+        } else {
+            reportVoters();
         }
     }
 
-    private static String voterWarning(VoterSet voters, View view) {
-        Set<String> missing = new TreeSet<>(voters.awaited(view));
-        missing.removeIf(name -> view.member(name).isPresent());
-        voters.ids().stream()
-                .filter(voter -> voter.memberOf(view).isEmpty())
-                .forEach(voter -> missing.add(voter.name()));
-        if (missing.isEmpty()) {
-            return "";
+    private void reportVoters() {
+        VoterSet voters = state.voters();
+        List<VoterId> missing = logs.missingVoters(context.now());
+        context.status().voters(voters.ids(), missing);
+        Set<String> names = new TreeSet<>(voters.awaited(state.view()));
+        voters.ids().forEach(voter -> names.remove(voter.name()));
+        missing.forEach(voter -> names.add(voter.name()));
+        String warning = names.isEmpty()
+                ? ""
+                : "missing voters: " + String.join(", ", names) + ". Further failures that the group can bear: "
+                        + state.view().failureTolerance(voters.ids(), missing) + ". " + voterAdvice(names);
+        if (names.contains(context.self().name())) {
+            notVoting.set(warning);
+        } else {
+            notVoting.set(awaitsVote(voters) ? "this node does not vote before its log is on disk" : "");
         }
-        String advice = missing.stream()
-                .filter(name -> view.member(name).isPresent())
-                .findFirst()
-                .map(name -> name + " runs with another disk. If the old one is lost, run 'consort voters replace "
-                        + name + "'")
-                .orElse(
-                        voters.stage() == VoterSet.Stage.GROWING && View.forces(view.line()) > 0
-                                ? "Start the missing nodes, but move any logs from before the force away"
-                                : "Start the missing nodes, or replace them with 'consort voters'");
-        return "missing voters: " + String.join(", ", missing) + ". Further failures that the group can bear: "
-                + view.failureTolerance(voters.ids()) + ". " + advice;
+        voterMissing.set(warning);
+    }
+
+    /** Whether this member may be about to get a vote, although neither a voter nor a setting has its name. */
+    private boolean awaitsVote(VoterSet voters) {
+        if (voters.ids().isEmpty()) {
+            // A joiner does not know the voters at first.
+            return state.isDurable() && !state.isOnDisk();
+        }
+        return voters.stage() != VoterSet.Stage.FIXED
+                && state.view().policy() != View.Policy.STATIC
+                && !voters.ids().contains(context.voterId());
+    }
+
+    private String voterAdvice(Set<String> missing) {
+        VoterSet voters = state.voters();
+        View view = state.view();
+        List<String> present =
+                missing.stream().filter(name -> view.member(name).isPresent()).toList();
+        for (VoterId voter : voters.ids()) {
+            if (present.contains(voter.name()) && voter.memberOf(view).isEmpty()) {
+                return voter.name() + " runs with another disk. If the old one is lost, run 'consort voters replace "
+                        + voter.name() + "'";
+            }
+        }
+        if (present.size() == missing.size()) {
+            return "The log of " + String.join(", ", present)
+                    + " is not on disk yet. Wait before you stop another node, and check that disk if this lasts";
+        }
+        return voters.stage() == VoterSet.Stage.GROWING && View.forces(view.line()) > 0
+                ? "Start the missing nodes, but move any logs from before the force away"
+                : "Start the missing nodes, or replace them with 'consort voters'";
     }
 
     @Override

@@ -70,7 +70,10 @@ final class RunningChecks {
             if (each instanceof Map<?, ?> group && !isHealthy(group)) {
                 String what = "group '" + group.get("group") + "' is " + group.get("state") + ": " + group.get("why");
                 found.add(
-                        List.of("VOTER_MISSING").equals(group.get("conditions"))
+                        group.get("conditions") instanceof List<?> kinds
+                                        && !kinds.isEmpty()
+                                        && List.of("NOT_VOTING", "VOTER_MISSING")
+                                                .containsAll(kinds)
                                 ? new Finding(what, "'consort voters list' shows which voters are missing")
                                 : finding(what));
             }

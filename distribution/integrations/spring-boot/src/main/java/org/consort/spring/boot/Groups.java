@@ -13,15 +13,20 @@ record Groups(List<Group> all) {
     /**
      * The health status of the worst group. It is meant for readiness, so it stays UP once a node has had the group's
      * data. All instances block together, and would take the whole application out of service. An instance is out of
-     * service while a part of a model has failed or is starting, so that a rollout stops there.
+     * service while a part of a model has failed or is starting, or while the group runs without this instance's vote,
+     * so that a rollout stops there.
      */
     String status() {
         if (all.stream().anyMatch(group -> group.state() == Group.State.LEFT)) {
             return "DOWN";
         }
-        return all.stream().map(Group::status).allMatch(status -> status.view().isPresent() && status.areModelsReady())
-                ? "UP"
-                : "OUT_OF_SERVICE";
+        return all.stream().map(Group::status).allMatch(Groups::isInService) ? "UP" : "OUT_OF_SERVICE";
+    }
+
+    private static boolean isInService(Group.Status status) {
+        return status.state() == Group.State.ACTIVE
+                ? status.isReady()
+                : status.view().isPresent() && status.areModelsReady();
     }
 
     Optional<Group> find(String name) {

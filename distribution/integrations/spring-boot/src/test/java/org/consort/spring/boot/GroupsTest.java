@@ -17,14 +17,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GroupsTest {
 
     @ParameterizedTest
-    @CsvSource({"MODEL_FAILED, OUT_OF_SERVICE", "MODEL_STARTING, OUT_OF_SERVICE", "MODEL_DEGRADED, UP"})
-    void an_instance_is_out_of_service_until_its_models_serve(Group.Condition.Kind kind, String health) {
+    @CsvSource({
+        "MODEL_FAILED, OUT_OF_SERVICE",
+        "MODEL_STARTING, OUT_OF_SERVICE",
+        "MODEL_DEGRADED, UP",
+        "NOT_VOTING, OUT_OF_SERVICE",
+        "VOTER_MISSING, UP"
+    })
+    void an_instance_is_out_of_service_until_its_models_serve_and_its_vote_counts(
+            Group.Condition.Kind kind, String health) {
         Member member = new Member(0, new MemberId("a", 1), Map.of(), Map.of());
         View view = new View(1, 1, 0, View.Policy.MAJORITY, List.of(), 1, List.of(member));
         Group.Status status = new Group.Status(
                 Group.State.ACTIVE,
                 Optional.of(view),
                 Optional.empty(),
+                List.of(),
                 List.of(),
                 List.of(),
                 List.of(new Group.Condition(kind, "planted")),

@@ -13,11 +13,13 @@ import org.consort.spi.MalformedException;
  *     not heard from it on this line
  * @param receiversDigest identifies, by the sender's history, all views up to that one; 0 if the sender does not know
  *     it
+ * @param log that of the sender
  */
-public record Heartbeat(StateCopy copy, boolean receiverIsMember, long receiversNumber, long receiversDigest) {
+public record Heartbeat(
+        StateCopy copy, boolean receiverIsMember, long receiversNumber, long receiversDigest, LogStatus log) {
 
     /** The heartbeat of a node that is not a member. */
-    public static final Heartbeat OF_JOINER = new Heartbeat(StateCopy.NONE, false, 0, 0);
+    public static final Heartbeat OF_JOINER = new Heartbeat(StateCopy.NONE, false, 0, 0, LogStatus.UNWRITTEN);
 
     public long line() {
         return copy.line();
@@ -37,13 +39,20 @@ public record Heartbeat(StateCopy copy, boolean receiverIsMember, long receivers
         return copy.write(out)
                 .putFlag(receiverIsMember)
                 .putLong(receiversNumber)
-                .putLong(receiversDigest);
+                .putLong(receiversDigest)
+                .putByte(log.ordinal());
     }
 
     public static Heartbeat read(ByteReader in) {
-        Heartbeat read = new Heartbeat(StateCopy.read(in), in.getFlag(), in.getLong(), in.getLong());
+        Heartbeat read = new Heartbeat(StateCopy.read(in), in.getFlag(), in.getLong(), in.getLong(), readLog(in));
         in.check(read.copy.isMember() == read.copy.side().isPresent(), "only the heartbeat of a member has a view");
         in.atEnd();
         return read;
+    }
+
+    private static LogStatus readLog(ByteReader in) {
+        int status = in.getByte();
+        in.check(status < LogStatus.values().length, "an unknown status of a log");
+        return LogStatus.values()[status];
     }
 }

@@ -75,6 +75,9 @@ public final class EpochLog implements RecordLog {
     /** Files were lost while records of this generation were written; -1 if none ever were. */
     private long lostGeneration = -1;
 
+    /** The last sync that was requested before the first snapshot was stable. */
+    private long backlog;
+
     private long snapshotGeneration = -1;
     private long nextCheckNanos = Long.MIN_VALUE;
     private boolean isCheckDue;
@@ -146,6 +149,7 @@ public final class EpochLog implements RecordLog {
     public void onSnapshotStable(long snapshotsGeneration) {
         snapshotGeneration = snapshotsGeneration;
         if (snapshotsGeneration > lostGeneration) {
+            backlog = begun ? backlog : requested;
             begun = true;
             setErrors(writeError, "");
         }
@@ -164,6 +168,11 @@ public final class EpochLog implements RecordLog {
 
     public boolean hasBegun() {
         return begun;
+    }
+
+    /** Whether the first snapshot is stable, and so are the records that were stored while it was written. */
+    boolean isWritten() {
+        return begun && stable >= backlog;
     }
 
     /** From here on records belong to the next generation. */

@@ -10,6 +10,7 @@ import org.consort.Group.Condition.Kind;
 import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.metrics.TimedDisk;
 import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.wire.LogStatus;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.epochs.LogStore;
 import org.consort.host.kernel.log.GroupSnapshot;
@@ -146,6 +147,13 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     public boolean hasBegun() {
         LogCompactor compactor = present;
         return !awaited && (compactor == null || compactor.epochLog().hasBegun());
+    }
+
+    @Override
+    public LogStatus status() {
+        LogCompactor compactor = present;
+        boolean isWritten = compactor == null ? !awaited : compactor.epochLog().isWritten() && !isFailing();
+        return isWritten ? LogStatus.WRITTEN : LogStatus.UNWRITTEN;
     }
 
     /** Whether the current instance keeps records, or its next version will. */

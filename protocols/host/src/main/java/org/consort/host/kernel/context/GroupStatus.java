@@ -70,6 +70,8 @@ public final class GroupStatus {
      */
     public record ProtocolFailure(String type, String message, boolean isLogUnreadable) {}
 
+    private record Voters(List<VoterId> all, List<VoterId> missing) {}
+
     private final String name;
     private final Callbacks callbacks;
     private final GroupCounters counters;
@@ -88,7 +90,7 @@ public final class GroupStatus {
     private volatile @Nullable View view;
     private volatile long epoch;
     private volatile Optional<MemberId> leader = Optional.empty();
-    private volatile List<VoterId> voters = List.of();
+    private volatile Voters voters = new Voters(List.of(), List.of());
     private volatile List<VersionLevel> versions = List.of();
     private volatile ProtocolStack stack;
     private volatile Optional<ProtocolStack> previousProtocol = Optional.empty();
@@ -141,11 +143,13 @@ public final class GroupStatus {
     /** See {@link Group#status}. */
     public Group.Status snapshot(boolean hasLastCopy, Duration suspicionTimeout, Duration threadSilence) {
         Status now = status;
+        Voters current = voters;
         return new Group.Status(
                 now.state(),
                 view(),
                 leader.filter(known -> now.state() == State.ACTIVE),
-                voters,
+                current.all(),
+                current.missing(),
                 versions,
                 Stream.concat(now.conditions(), rescueFailure.stream())
                         .sorted(Comparator.comparing(Condition::kind))
@@ -160,8 +164,8 @@ public final class GroupStatus {
         leader = now;
     }
 
-    public void voters(List<VoterId> now) {
-        voters = now;
+    public void voters(List<VoterId> all, List<VoterId> missing) {
+        voters = new Voters(all, missing);
     }
 
     public List<VersionLevel> versions() {
@@ -374,12 +378,6 @@ public final class GroupStatus {
         return listeners;
     }
 
-    private long missingVoters() {
-        return voters.stream()
-                .filter(voter -> view().flatMap(voter::memberOf).isEmpty())
-                .count();
-    }
-
     /** Adds the statistics of the protocol and of this status, by name. */
     public void describe(Map<String, String> into) {
         into.putAll(protocolStatistics);
@@ -393,7 +391,7 @@ public final class GroupStatus {
         into.put("view.number", String.valueOf(view().map(View::number).orElse(0L)));
         into.put("view.members", String.valueOf(view().map(View::size).orElse(0)));
         into.put("rescue.files", String.valueOf(rescueFiles.size()));
-        into.put("voters.missing", String.valueOf(missingVoters()));
         into.put("transport", transport);
+        into.put("voters.missing", String.valueOf(voters.missing().size()));
     }
 }

@@ -1,5 +1,7 @@
 package org.consort.host.kernel.epochs;
 
+import org.consort.host.base.wire.LogStatus;
+
 /** What the kernel knows of a member's log on disk. Group's thread. */
 public interface LogStore {
     /** Whether the present epoch keeps its log on disk. */
@@ -7,6 +9,9 @@ public interface LogStore {
 
     /** Whether a restart would find the present epoch. True if there is no log. */
     boolean hasBegun();
+
+    /** What this member's heartbeats say of its log. */
+    LogStatus status();
 
     /** Whether the disk fails, or a write is overdue. */
     boolean isFailing();

@@ -161,7 +161,7 @@ public final class Heartbeats implements MembershipListener {
         View view = state.view();
         long theirs = peer.viewLine() == view.line() ? peer.viewNumber() : 0;
         return new Heartbeat(
-                ownSide(), view.contains(peer.id), theirs, state.lineage().digestAt(theirs));
+                ownSide(), view.contains(peer.id), theirs, state.lineage().digestAt(theirs), storage.status());
     }
 
     /** This member's state and its side of a possible partition, as its heartbeats report them. */

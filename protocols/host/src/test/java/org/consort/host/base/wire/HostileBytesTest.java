@@ -135,6 +135,10 @@ class HostileBytesTest {
     private static Heartbeat side(Random random) {
         StateCopy.Side side = new StateCopy.Side(1, 2, random.nextLong(), 4, 5, 6, 7);
         return new Heartbeat(
-                new StateCopy(StateCopy.Kind.ACTIVE, true, 1, 2, 3, List.of(4L), Optional.of(side)), true, 0, 0);
+                new StateCopy(StateCopy.Kind.ACTIVE, true, 1, 2, 3, List.of(4L), Optional.of(side)),
+                true,
+                0,
+                0,
+                LogStatus.WRITTEN);
     }
 }

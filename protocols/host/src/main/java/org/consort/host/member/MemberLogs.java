@@ -1,0 +1,96 @@
+package org.consort.host.member;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.VoterId;
+import org.consort.host.base.wire.Heartbeat;
+import org.consort.host.base.wire.LogStatus;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MembershipListener;
+import org.consort.host.kernel.epochs.LogStore;
+import org.consort.host.kernel.membership.Heartbeats;
+import org.consort.host.kernel.peers.Peers;
+import org.consort.host.kernel.state.GroupState;
+
+/**
+ * Knows which members have their logs on disk. A voter is missing until its heartbeats say so, because it neither votes
+ * nor commits before that. Every stack change begins a new log, so a log that has been on disk may be unwritten for one
+ * suspicion timeout before its voter is missing again. Group's thread.
+ */
+final class MemberLogs implements MembershipListener {
+
+    /** @param countsUntilNanos when the member's vote stops counting */
+    private record Report(LogStatus status, long countsUntilNanos) {}
+
+    private static final Report NONE = new Report(LogStatus.UNWRITTEN, Long.MIN_VALUE);
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Peers peers;
+    private final LogStore storage;
+    private final Heartbeats heartbeats;
+    private final Map<MemberId, Report> reports = new HashMap<>();
+
+    MemberLogs(MemberContext context, GroupState state, Peers peers, LogStore storage, Heartbeats heartbeats) {
+        this.context = context;
+        this.state = state;
+        this.peers = peers;
+        this.storage = storage;
+        this.heartbeats = heartbeats;
+    }
+
+    /** The sender may enter this node's view only later, and this node may not be a member yet. */
+    void onHeartbeat(MemberId from, Heartbeat heartbeat, long nowNanos) {
+        if (heartbeat.copy().isMember()) {
+            update(from, heartbeat.log(), nowNanos);
+        }
+    }
+
+    @Override
+    public void joined(View view) {
+        tick(context.now());
+    }
+
+    /** A new member counts this one as missing until it has a heartbeat. */
+    @Override
+    public void viewInstalled(View view, View before, List<String> lost) {
+        if (state.isDurable() && view.nextOrdinal() > before.nextOrdinal()) {
+            heartbeats.sendNow();
+        }
+    }
+
+    /** At every tick of a member. */
+    void tick(long nowNanos) {
+        if (update(context.self(), storage.status(), nowNanos) && state.isDurable()) {
+            heartbeats.sendNow();
+        }
+    }
+
+    /** Returns true if the status has changed. */
+    private boolean update(MemberId member, LogStatus status, long nowNanos) {
+        Report last = reports.getOrDefault(member, NONE);
+        if (status == last.status()) {
+            return false;
+        }
+        reports.keySet().removeIf(id -> !id.equals(context.self()) && peers.find(id) == null);
+        long graceNanos = context.settings().timing().suspicionNanos();
+        reports.put(member, new Report(status, status == LogStatus.UNWRITTEN ? nowNanos + graceNanos : Long.MAX_VALUE));
+        return true;
+    }
+
+    /** The voters that are not in the view, or whose logs are not on disk. */
+    List<VoterId> missingVoters(long nowNanos) {
+        return state.voters().ids().stream()
+                .filter(voter -> nowNanos >= reportOf(voter).countsUntilNanos())
+                .toList();
+    }
+
+    private Report reportOf(VoterId voter) {
+        return voter.memberOf(state.view())
+                .map(member -> reports.getOrDefault(member.id(), NONE))
+                .orElse(NONE);
+    }
+}
