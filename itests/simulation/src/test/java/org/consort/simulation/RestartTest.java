@@ -172,6 +172,60 @@ class RestartTest {
                 .run();
     }
 
+    /** Writes several times as much as the log may keep. Throttled, or at the slow pace, that takes seconds. */
+    private static DurableScenario writesAtFullSpeed(DurableScenario scenario, String node) {
+        for (int round = 0; round < 4; round++) {
+            scenario.expect(node, "the full speed", RestartTest::writeLogShare, Outcome::isDone);
+        }
+        return scenario;
+    }
+
+    @Test
+    void a_follower_whose_snapshot_is_outrun_does_not_throttle_the_majority() {
+        DurableScenario scenario = new DurableScenario(1, 3)
+                .withHeap(4 << 20)
+                .withLoadEvery(500)
+                .check("c", process -> assertEquals("follower", statistic(process, "quorum.role")))
+                .then(new Fault.SnapshotsSlow("c", 5_000, 5_000), 10)
+                .check("a", process -> writeLogShare(process.group()))
+                .pause(1_000);
+        writesAtFullSpeed(scenario, "a")
+                .has("a", status -> status.has(Kind.VOTER_MISSING))
+                .pause(2_000)
+                .has("c", Group.Status::isHealthy)
+                .run();
+    }
+
+    @Test
+    void a_follower_that_the_majority_needs_stays_although_its_snapshot_is_outrun() {
+        new DurableScenario(1, 3)
+                .withHeap(4 << 20)
+                .withLoadEvery(500)
+                .kill("b")
+                .check("c", process -> assertEquals("follower", statistic(process, "quorum.role")))
+                .then(new Fault.SnapshotsSlow("c", 2_000, 2_000), 10)
+                .check("a", process -> writeLogShare(process.group()))
+                .pause(1_000)
+                .has("a", status -> status.has(Kind.WRITES_THROTTLED))
+                .check("c", process -> assertEquals("0", statistic(process, "rejoins")))
+                .run();
+    }
+
+    @Test
+    void a_follower_with_a_slow_disk_does_not_set_the_pace_of_the_majority() {
+        DurableScenario scenario = new DurableScenario(1, 3)
+                .withSetting("storage.log.bytes", "100000000")
+                .withSetting("quorum.window.bytes", "32768")
+                .withSetting("quorum.log.bytes", "262144")
+                .withLoadEvery(500)
+                .check("c", process -> assertEquals("follower", statistic(process, "quorum.role")))
+                .then(new Fault.DiskSlow("c", 80_000, 3_000), 10);
+        writesAtFullSpeed(scenario, "a")
+                .pause(1_000)
+                .has("c", Group.Status::isHealthy)
+                .run();
+    }
+
     /** An eighth of the heap, and a little more. */
     private static CompletableFuture<?> writeLogShare(Group group) {
         CompletableFuture<?> last = CompletableFuture.completedFuture(null);

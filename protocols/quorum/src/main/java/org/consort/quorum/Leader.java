@@ -533,7 +533,8 @@ final class Leader implements VotePredicate {
 
     /**
      * Complains about members that lag so far that the retained log will soon block submissions. A silent one is
-     * excluded before clients wait for long. One that answers gets more time, but it has to make progress.
+     * excluded before clients wait for long. One that answers gets more time, but it has to make progress. With durable
+     * storage it also has to keep up, unless a quorum needs it.
      *
      * @param isAnswered whether a quorum answers. If not, this leader may be the one that hears nothing. It would take
      *     the votes from healthy members, and they could not elect another leader
@@ -545,13 +546,30 @@ final class Leader implements VotePredicate {
         Progress stuck = targets.stuck(isAwaited, heartbeats.limit());
         for (Progress other : targets) {
             int grace = other.answeredBeat() < 0 ? 0 : GRACE_BEATS;
-            if (isAnswered && (other == stuck || isAwaited.test(other) && heartbeats.isSilent(other, grace))) {
+            other.delayingBeats = isAwaited.test(other) && isFarBehindQuorum(other) ? other.delayingBeats + 1 : 0;
+            boolean isTooSlow = other == stuck || other.delayingBeats >= heartbeats.limit();
+            if (isAnswered && (isTooSlow || isAwaited.test(other) && heartbeats.isSilent(other, grace))) {
                 context.host()
                         .complain(
                                 other.id(),
-                                "it is not acknowledging entries, and " + log.bytes()
+                                "it is not acknowledging entries in time, and " + log.bytes()
                                         + " bytes of the log are retained for it");
             }
         }
+    }
+
+    /** True if a member of a durable group lacks half of what the log may keep, and a quorum of the others has it. */
+    private boolean isFarBehindQuorum(Progress slow) {
+        long kept = delivery.kept();
+        long held = Math.max(slow.matched(), log.base().position());
+        return context.durable().isDurable()
+                && log.bytes(held + 1, (int) (kept - held)) > context.logLimitBytes() / 2
+                && isQuorum(seat -> {
+                    Progress other = targets.find(seat);
+                    return seat == context.seat()
+                            || other != null
+                                    && matched(seat) >= kept
+                                    && !context.status().isGone(other.id());
+                });
     }
 }

@@ -13,6 +13,9 @@ final class Progress {
      */
     boolean hasLog;
 
+    /** For how many consecutive heartbeats a quorum has had to wait for this member without needing it. */
+    int delayingBeats;
+
     final FollowerPace pace = new FollowerPace();
 
     private final MemberId id;

@@ -88,6 +88,18 @@ final class MemberLogs implements MembershipListener {
                 .toList();
     }
 
+    /** Whether a majority of the voters, without this member, is in reach and keeps up with the writes. */
+    boolean doOthersKeepUp() {
+        List<VoterId> voters = state.voters().ids();
+        long others = peers.members().stream()
+                .filter(peer -> !peer.isGone() && !peer.isSuspected())
+                .filter(peer -> reports.getOrDefault(peer.id, NONE).status() == LogStatus.WRITTEN)
+                .flatMap(peer -> state.view().member(peer.id.name()).stream())
+                .filter(member -> voters.contains(VoterId.of(member)))
+                .count();
+        return others > voters.size() / 2;
+    }
+
     private Report reportOf(VoterId voter) {
         return voter.memberOf(state.view())
                 .map(member -> reports.getOrDefault(member.id(), NONE))

@@ -24,6 +24,7 @@ final class Serving implements Role {
     private final VoterChanges voterChanges;
     private final GracefulLeave leave;
     private final SelfFencing fencing;
+    private final SlowFollower slowFollower;
 
     Serving(Parts parts, FrameDispatcher frames, MemberOwner owner) {
         this.parts = parts;
@@ -32,6 +33,7 @@ final class Serving implements Role {
         this.leave = new GracefulLeave(parts.context, parts.state, parts.submissions, owner::request);
         this.fencing = new SelfFencing(
                 parts.context, parts.state, parts.peers, parts.search, parts.crashReports, parts.sponsor);
+        this.slowFollower = new SlowFollower(parts.context, parts.state, parts.storage, parts.logs);
         parts.membership.subscribe(probe, fencing);
         FrameDispatcher.Routes routes = frames.in(Phase.SERVING);
         routes.fromPeer(FrameKind.HEARTBEAT, (from, in, now) -> heartbeat(from, Heartbeat.read(in), now));
@@ -56,6 +58,9 @@ final class Serving implements Role {
     @Override
     public void tick(long now) {
         fencing.tick(now);
+        if (!parts.context.hasEnded()) {
+            slowFollower.tick(now);
+        }
         if (parts.context.hasEnded()) {
             return;
         }

@@ -118,6 +118,11 @@ final class LogCompactor {
                                 MemoryShare.LOG.of(context.memory().bytes()));
     }
 
+    /** Whether the snapshot in progress may keep so much overwritten state that the memory for it is used up. */
+    boolean isOutOfMemory() {
+        return step != Step.IDLE && context.memory().areSnapshotsFull();
+    }
+
     /** Takes a snapshot soon, however short the log is. */
     void request() {
         isRequested = true;

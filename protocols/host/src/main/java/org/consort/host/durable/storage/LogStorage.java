@@ -153,7 +153,16 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     public LogStatus status() {
         LogCompactor compactor = present;
         boolean isWritten = compactor == null ? !awaited : compactor.epochLog().isWritten() && !isFailing();
-        return isWritten ? LogStatus.WRITTEN : LogStatus.UNWRITTEN;
+        if (!isWritten) {
+            return LogStatus.UNWRITTEN;
+        }
+        return isSnapshotOutrun() ? LogStatus.OUTRUN : LogStatus.WRITTEN;
+    }
+
+    /** Whether this member can't take many more writes before its snapshot is on disk. */
+    public boolean isSnapshotOutrun() {
+        LogCompactor compactor = present;
+        return compactor != null && (compactor.isOutrun() || compactor.isOutOfMemory());
     }
 
     /** Whether the current instance keeps records, or its next version will. */

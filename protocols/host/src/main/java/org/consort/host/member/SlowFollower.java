@@ -1,0 +1,57 @@
+package org.consort.host.member;
+
+import org.consort.host.durable.storage.LogStorage;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.state.GroupState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes this member out of a durable group if the writes outrun its snapshot, and a majority keeps up without it. As a
+ * member it would have to throttle everyone. Its next incarnation waits for the snapshot, and then catches up like a
+ * node that has restarted. Group's thread.
+ */
+final class SlowFollower {
+    private static final Logger LOG = LoggerFactory.getLogger(SlowFollower.class);
+    private static final String WHY =
+            "the group writes faster than this node's disk can take a snapshot, so the others continue without it";
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final LogStorage storage;
+    private final MemberLogs logs;
+    private long dueNanos = Long.MAX_VALUE;
+
+    SlowFollower(MemberContext context, GroupState state, LogStorage storage, MemberLogs logs) {
+        this.context = context;
+        this.state = state;
+        this.storage = storage;
+        this.logs = logs;
+    }
+
+    /** At every tick of a member. It may end the member. */
+    void tick(long nowNanos) {
+        if (!storage.isSnapshotOutrun() || !isDispensable()) {
+            dueNanos = Long.MAX_VALUE;
+            return;
+        }
+        // All members compact their logs at about the same time. One whose vote counts waits, because it may be only a
+        // little slower, or the others may be about to report that they are outrun too.
+        long patienceNanos = storage.hasBegun() ? context.settings().timing().suspicionNanos() : 0;
+        dueNanos = Math.min(dueNanos, nowNanos + patienceNanos);
+        if (nowNanos >= dueNanos) {
+            LOG.warn("CONSORT-H417 group={} member={} {}", context.name(), context.self(), WHY);
+            context.finish(End.MUST_REJOIN, WHY);
+        }
+    }
+
+    private boolean isDispensable() {
+        return context.isStaying()
+                && state.protocol()
+                        .leader(state.view())
+                        .filter(leader -> !leader.equals(context.self()))
+                        .isPresent()
+                && logs.doOthersKeepUp();
+    }
+}
