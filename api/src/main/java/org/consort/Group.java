@@ -72,6 +72,11 @@ public interface Group extends Messenger {
             MODEL_FAILED,
             /** Another group with this name is in reach, or a node whose log has diverged from that of this node. */
             OTHER_GROUP,
+            /**
+             * The group has overwritten entries of this node's log that may have been acknowledged. The message names
+             * the files in which they are saved. The condition ends when an operator removes these files.
+             */
+            ENTRIES_OVERWRITTEN,
             /** This node can't send its state to joiners. */
             TRANSFER_FAILING,
             /** A model refuses requests at this node, because its bundle is being replaced. */

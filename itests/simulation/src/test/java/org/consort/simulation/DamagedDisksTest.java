@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.consort.Group.Condition.Kind;
 import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.database.Database;
@@ -45,8 +46,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>An acknowledged write must be served if intact disks of a majority of the voters hold it. If fewer hold it, the
  * damaged disks may outvote them, as in any Raft. A node that knows it to be committed must then keep its log, and
- * refuse the others. Any other holder must save it before it is overwritten. The test searches the disks' bytes to find
- * out who holds a write.
+ * refuse the others. Any other holder must save it before it is overwritten, and warn. The test searches the disks'
+ * bytes to find out who holds a write.
  */
 class DamagedDisksTest {
 
@@ -213,9 +214,13 @@ class DamagedDisksTest {
                     .keySet()
                     .forEach(lost::remove);
             Set<String> saved = new TreeSet<>();
-            processes
-                    .values()
-                    .forEach(process -> saved.addAll(writesIn(process, file -> file.startsWith("overwritten-"))));
+            for (Process process : processes.values()) {
+                Set<String> marked = writesIn(process, file -> file.endsWith(".review"));
+                assertTrue(
+                        marked.isEmpty() || process.group().status().has(Kind.ENTRIES_OVERWRITTEN),
+                        run + process.name() + " does not warn");
+                saved.addAll(marked);
+            }
             for (String write : lost) {
                 long holders = held.values().stream()
                         .filter(writes -> writes.contains(write))
@@ -226,7 +231,7 @@ class DamagedDisksTest {
                         run + write + " was committed on an intact disk, and its log is gone");
                 assertTrue(
                         holders == 0 || kept.contains(write) || saved.contains(write),
-                        run + write + " was on an intact disk, and is destroyed");
+                        run + write + " was on an intact disk, and is destroyed without a warning");
             }
             if (lost.stream().anyMatch(kept::contains)) {
                 return Ending.REFUSED;

@@ -114,7 +114,7 @@ final class OperatorRules {
                 machine, (same, last) -> last != null && last.group == group.get() ? last : new Client(group.get()));
         long now = clock.nowNanos();
         // Nobody can read the status of a paused process.
-        if (isPaused || !client.group.status().conditions().isEmpty()) {
+        if (isPaused || reportsProblem(client.group)) {
             client.conditionNanos = now;
         }
         checkHonest(machine, client, now);
@@ -122,6 +122,12 @@ final class OperatorRules {
             client.nextWriteNanos = now + writeGapNanos;
             machine.execute(() -> write(machine, client));
         }
+    }
+
+    /** This operator trusts its disks, so it ignores the warning of overwritten entries. */
+    static boolean reportsProblem(Group group) {
+        return group.status().conditions().stream()
+                .anyMatch(condition -> condition.kind() != Group.Condition.Kind.ENTRIES_OVERWRITTEN);
     }
 
     private void write(SimMachine machine, Client client) {

@@ -726,7 +726,8 @@ final class OperatorRun {
 
     private boolean isHealthy() {
         return roster.stream()
-                .allMatch(machine -> group(machine).status().isHealthy()
+                .allMatch(machine -> group(machine).state() == Group.State.ACTIVE
+                        && !OperatorRules.reportsProblem(group(machine))
                         && service.stream().allMatch(releases -> releases.hasStarted(machine, roster)));
     }
 

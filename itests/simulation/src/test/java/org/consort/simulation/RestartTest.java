@@ -132,6 +132,47 @@ class RestartTest {
                 .run();
     }
 
+    /** The leader a is cut off under load and killed. It returns after the other two have continued. */
+    private static DurableScenario leaderIsOverwritten(boolean doesAnotherRestart, boolean needsSnapshot) {
+        DurableScenario scenario = withoutCompaction(1)
+                .withLoadEvery(20)
+                .check("a", process -> assertEquals("leader", statistic(process, "quorum.role")))
+                .then(new Fault.Split(Set.of("a"), 150), 100)
+                .then(new Fault.Kill("a", true, Fault.DiskFate.KEPT, -1), 1);
+        if (doesAnotherRestart) {
+            scenario.then(new Fault.Kill("b", true, Fault.DiskFate.KEPT, 10), 1);
+        }
+        scenario.pause(1_000);
+        if (needsSnapshot) {
+            scenario.then(new Fault.ChangeStack("c", DURABLE));
+        }
+        return scenario.start("a").servesWithin("a", 500);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void entries_that_are_overwritten_after_a_change_of_the_leader_are_no_warning(boolean needsSnapshot) {
+        leaderIsOverwritten(false, needsSnapshot)
+                .check("a", process -> assertTrue(process.files().containsKey("overwritten-000000001")))
+                .has("a", Group.Status::isHealthy)
+                // The decision is final.
+                .then(new Fault.Kill("b", true, Fault.DiskFate.KEPT, 10))
+                .has("a", Group.Status::isHealthy)
+                .run();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void overwritten_entries_are_a_lasting_warning_if_another_voter_has_restarted(boolean needsSnapshot) {
+        leaderIsOverwritten(true, needsSnapshot)
+                .has("a", status -> status.has(Kind.ENTRIES_OVERWRITTEN) && status.isReady())
+                .then(new Fault.Kill("a", true, Fault.DiskFate.KEPT, 10))
+                .check(
+                        "a",
+                        process -> assertTrue(process.group().stateDetail().contains("overwritten-000000001.review")))
+                .run();
+    }
+
     /** Meanwhile, the group writes more than it can keep for a slow node. */
     @ParameterizedTest
     @MethodSource("seeds")

@@ -51,6 +51,7 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.TransportFactory;
+import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -246,6 +247,18 @@ class BackupCommandsTest {
                 "no space",
                 assertThrows(CompletionException.class, stalled::join).toString());
         run(0, "log", "verify", backup("next"));
+    }
+
+    @Test
+    void the_warning_of_overwritten_entries_ends_when_their_file_is_deleted() throws IOException {
+        stop_all();
+        Path entries = Files.createFile(log("old").resolve("overwritten-000000001.review"));
+        found("old");
+        Await.real(20_000).until("the warning", () -> group.status().has(Group.Condition.Kind.ENTRIES_OVERWRITTEN));
+
+        Files.delete(entries);
+
+        Await.real(20_000).until("its end", () -> group.status().isHealthy());
     }
 
     private void restore(Path from, String node) {

@@ -33,6 +33,7 @@ final class ContainerHealth {
 
     /** A node has started well in spite of these. */
     private static final Set<Group.Condition.Kind> TOLERATED_AT_START = Set.of(
+            Group.Condition.Kind.ENTRIES_OVERWRITTEN,
             Group.Condition.Kind.MODEL_DEGRADED,
             Group.Condition.Kind.NOT_VOTING,
             Group.Condition.Kind.VOTER_MISSING,

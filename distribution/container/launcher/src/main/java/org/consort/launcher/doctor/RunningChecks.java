@@ -26,6 +26,7 @@ final class RunningChecks {
                     "another security level",
                     "use the same secret and security level on all members: see docs/operations/security-levels.md"),
             List.of("Bring the missing nodes back", BRING_BACK),
+            List.of("has overwritten entries", "read the files that the message names, and then delete them"),
             List.of("too few of the voters", BRING_BACK),
             List.of("is waiting for other voters", BRING_BACK),
             List.of("may still have the group's state", BRING_BACK),

@@ -76,6 +76,7 @@ public final class GroupRecovery implements MembershipListener {
     private final PeerLinks peers;
     private final Replicas replicas;
     private final TransportRedirect redirect;
+    private final OverwriteWarning overwriteWarning;
     private final Conditions.Source readOverdue;
     private final long suspicionNanos;
     private volatile long readDueNanos;
@@ -88,6 +89,9 @@ public final class GroupRecovery implements MembershipListener {
 
     /** While the log is being replaced: the records that outlive it. */
     private List<byte[]> kept = List.of();
+
+    /** While the log is being replaced: the last view that it has delivered. */
+    private Optional<View> replacedView = Optional.empty();
 
     private Optional<MemberId> snapshotSource = Optional.empty();
 
@@ -119,6 +123,7 @@ public final class GroupRecovery implements MembershipListener {
         this.peers = peers;
         this.replicas = replicas;
         this.redirect = redirect;
+        this.overwriteWarning = new OverwriteWarning(context, state, storage, replicas);
         this.readOverdue = context.conditions().source(Condition.Kind.DISK_FAILING);
         this.suspicionNanos = context.settings().timing().suspicionNanos();
     }
@@ -315,6 +320,7 @@ public final class GroupRecovery implements MembershipListener {
 
     /** Returns the node from which this one has to {@linkplain #beginTransfer catch up} now, if any. */
     public Optional<MemberId> tick(long nowNanos) {
+        overwriteWarning.tick(nowNanos);
         Optional<MemberId> source =
                 snapshotSource.or(() -> findSource(this::isInLaterEpoch)).or(this::trustedSource);
         snapshotSource = Optional.empty();
@@ -499,6 +505,7 @@ public final class GroupRecovery implements MembershipListener {
      */
     public void beginTransfer() {
         kept = state.hasProtocol() ? state.durableProtocol().recordsToKeep() : List.of();
+        replacedView = state.findView();
         context.enter(Phase.REPLACING);
         copyTail();
         replicas.freeze(true);
@@ -518,14 +525,7 @@ public final class GroupRecovery implements MembershipListener {
         if (replicas.own().epoch() == state.epoch()) {
             records.addAll(kept);
         }
-        // The snapshot does not show whether it includes the entries that were not delivered here.
-        long index = replicas.own().index() + 1;
-        for (UndeliveredTail.Entry entry : parkedTail.entries()) {
-            if (entry instanceof UndeliveredTail.Ordered ordered) {
-                overwritten(ordered.block(), index);
-            }
-            index += entry.indexes();
-        }
+        saveReplacedTail();
         LOG.info(
                 "group={} member={} log=caught-up epoch={} index={}",
                 context.name(),
@@ -549,8 +549,31 @@ public final class GroupRecovery implements MembershipListener {
         }
     }
 
+    /**
+     * The snapshot does not always show whether it includes the entries that were not delivered here. It does include
+     * those that the group has ordered in the term of this node's last delivered entry.
+     */
+    private void saveReplacedTail() {
+        long index = replicas.own().index() + 1;
+        long termId = state.lineage().termIdAt(index - 1);
+        for (UndeliveredTail.Entry entry : parkedTail.entries()) {
+            if (entry instanceof UndeliveredTail.Ordered ordered) {
+                save(ordered.block(), index);
+                if (state.lineage().termIdAt(index) != termId) {
+                    replacedView.ifPresent(overwriteWarning::overwritten);
+                }
+            }
+            index += entry.indexes();
+        }
+    }
+
     /** See {@link org.consort.spi.protocol.DurableContext#overwritten}. */
     public void overwritten(Block block, long firstIndex) {
+        save(block, firstIndex);
+        overwriteWarning.overwritten(state.view());
+    }
+
+    private void save(Block block, long firstIndex) {
         EntryFormatter formatter = new EntryFormatter();
         formatter.addSenders(state.view());
         state.machines().all().forEach(model -> formatter.addModel(model.name()));

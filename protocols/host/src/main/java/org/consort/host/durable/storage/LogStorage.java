@@ -89,6 +89,10 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         overwritten.add(block, firstIndex, formatter);
     }
 
+    public OverwrittenEntries overwritten() {
+        return overwritten;
+    }
+
     /** Takes a snapshot soon. A log that loses its end then can't go back to an earlier state. */
     public void requestSnapshot() {
         if (present != null) {

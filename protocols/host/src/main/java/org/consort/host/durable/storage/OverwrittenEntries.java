@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,15 +18,20 @@ import org.slf4j.LoggerFactory;
  * acknowledged, unless another disk has lost data, and this node can't tell. A file has a line for each entry, followed
  * by its payload and a line break.
  */
-final class OverwrittenEntries {
+public final class OverwrittenEntries {
     static final int FILE_LIMIT = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(OverwrittenEntries.class);
     private static final String PREFIX = "overwritten-";
+    private static final String REVIEW = ".review";
+    private static final int DIGITS = 9;
 
     private record Unsaved(Block block, long firstIndex, EntryFormatter formatter) {}
 
     private final Queue<Unsaved> unsaved = new ConcurrentLinkedQueue<>();
+
+    /** The files that were saved since the last {@link #markForReview} or {@link #dismiss}. Storage executor. */
+    private final Queue<String> undecided = new ArrayDeque<>();
 
     /** Copies an atomic block. Group's thread. */
     void add(Block block, long firstIndex, EntryFormatter formatter) {
@@ -41,11 +47,13 @@ final class OverwrittenEntries {
             return;
         }
         List<Unsaved> blocks = List.copyOf(unsaved);
-        List<String> files = disk.names().stream()
-                .filter(name -> name.matches(PREFIX + "[0-9]{9}"))
+        List<String> all = disk.names().stream()
+                .filter(name -> name.matches(PREFIX + "[0-9]{9}(\\" + REVIEW + ")?"))
                 .toList();
-        long last =
-                files.isEmpty() ? 0 : Long.parseLong(files.get(files.size() - 1).substring(PREFIX.length()));
+        List<String> files = all.stream().filter(name -> !name.endsWith(REVIEW)).toList();
+        long last = all.isEmpty()
+                ? 0
+                : Long.parseLong(all.get(all.size() - 1).substring(PREFIX.length(), PREFIX.length() + DIGITS));
         String name = PREFIX + String.valueOf(1_000_000_001 + last).substring(1);
         try (Disk.Appender file = disk.create(name)) {
             for (Unsaved each : blocks) {
@@ -58,6 +66,7 @@ final class OverwrittenEntries {
             throw e;
         }
         blocks.forEach(saved -> unsaved.remove());
+        undecided.add(name);
         LOG.info(
                 "log=overwritten dir={} file={} index={}",
                 disk.where(),
@@ -66,6 +75,33 @@ final class OverwrittenEntries {
         for (int i = 0; i <= files.size() - FILE_LIMIT; i++) {
             disk.delete(files.get(i));
         }
+    }
+
+    /**
+     * Renames the files that were saved since the last decision, so that they stay until an operator removes them.
+     * After a failure, the next call continues. Storage executor.
+     */
+    public void markForReview(Disk disk) throws IOException {
+        save(disk);
+        while (!undecided.isEmpty()) {
+            if (!disk.isMissing(undecided.element())) {
+                disk.rename(undecided.element(), undecided.element() + REVIEW);
+            }
+            undecided.remove();
+        }
+        disk.forceNames();
+    }
+
+    /** The entries that were saved since the last decision can't have been acknowledged. Storage executor. */
+    public void dismiss() {
+        undecided.clear();
+    }
+
+    /** The sorted names of the files that an operator has to review. */
+    public static List<String> toReview(Disk disk) throws IOException {
+        return disk.names().stream()
+                .filter(name -> name.startsWith(PREFIX) && name.endsWith(REVIEW))
+                .toList();
     }
 
     private static ByteBuffer format(Unsaved entries) {

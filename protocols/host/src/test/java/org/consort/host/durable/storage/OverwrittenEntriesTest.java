@@ -72,6 +72,24 @@ class OverwrittenEntriesTest {
         }
     }
 
+    @Test
+    void only_the_files_since_the_last_decision_are_marked_and_their_numbers_are_not_used_again() throws IOException {
+        try (Disk disk = new JvmDisk(folder)) {
+            add(7, "routine");
+            entries.save(disk);
+            entries.dismiss();
+            add(8, "suspect");
+            entries.markForReview(disk);
+            add(9, "later");
+            entries.save(disk);
+
+            assertEquals(
+                    List.of("overwritten-000000001", "overwritten-000000002.review", "overwritten-000000003"),
+                    saved(disk));
+            assertEquals(List.of("overwritten-000000002.review"), OverwrittenEntries.toReview(disk));
+        }
+    }
+
     private static List<String> saved(Disk disk) throws IOException {
         return disk.names().stream()
                 .filter(name -> name.startsWith("overwritten-"))

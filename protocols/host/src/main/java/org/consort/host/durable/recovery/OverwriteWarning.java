@@ -1,0 +1,147 @@
+package org.consort.host.durable.recovery;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.consort.Group.Condition.Kind;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.VoterId;
+import org.consort.host.base.metrics.Conditions;
+import org.consort.host.base.wire.LogAnnouncement;
+import org.consort.host.durable.storage.LogStorage;
+import org.consort.host.durable.storage.OverwrittenEntries;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.state.GroupState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns of overwritten entries that may have been acknowledged. A majority held such an entry, and a majority has
+ * elected a leader without it. Some other voter belongs to both, so it has forgotten the entry, which takes a restart.
+ * Therefore the entries were never acknowledged unless another voter has restarted since they were written.
+ *
+ * <p>The condition lasts until an operator removes the marked files, also across restarts. Group's thread.
+ */
+final class OverwriteWarning {
+    private static final Logger LOG = LoggerFactory.getLogger(OverwriteWarning.class);
+    private static final long LIST_NANOS = 2_000_000_000L;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final LogStorage storage;
+    private final Replicas replicas;
+    private final Conditions.Source condition;
+
+    /** The other members at the time of the overwritten entries; empty unless a decision is pending. */
+    private final Map<VoterId, MemberId> witnesses = new HashMap<>();
+
+    private long decisionNanos;
+
+    /** Whether files wait to be marked. The condition is raised already. */
+    private boolean isMarkDue;
+
+    private boolean isListing;
+    private long listNanos = Long.MIN_VALUE;
+
+    OverwriteWarning(MemberContext context, GroupState state, LogStorage storage, Replicas replicas) {
+        this.context = context;
+        this.state = state;
+        this.storage = storage;
+        this.replicas = replicas;
+        this.condition = context.conditions().source(Kind.ENTRIES_OVERWRITTEN);
+    }
+
+    /** Entries that followed this view were overwritten, and are about to be saved. */
+    void overwritten(View before) {
+        before.members().stream()
+                .filter(member -> !member.name().equals(context.self().name()))
+                .forEach(member -> witnesses.putIfAbsent(VoterId.of(member), member.id()));
+        // This node may hear of the voter that has restarted only after it has heard from the leader.
+        decisionNanos = context.now() + context.settings().timing().suspicionNanos();
+    }
+
+    void tick(long nowNanos) {
+        if (!witnesses.isEmpty()) {
+            decide(nowNanos);
+        }
+        if (nowNanos >= listNanos && !isListing && (state.isDurable() || condition.isRaised())) {
+            list();
+        }
+    }
+
+    private void decide(long nowNanos) {
+        List<String> restarted = Stream.concat(
+                        state.view().members().stream(), replicas.accepted().map(LogAnnouncement::sender))
+                .filter(this::isRestartedVoter)
+                .map(Member::name)
+                .distinct()
+                .toList();
+        if (!restarted.isEmpty()) {
+            witnesses.clear();
+            isMarkDue = true;
+            listNanos = nowNanos;
+            condition.set(message("overwritten-*.review"));
+            LOG.warn(
+                    "CONSORT-H418 group={} member={} restarted={} {}",
+                    context.name(),
+                    context.self(),
+                    restarted,
+                    condition.message());
+        } else if (context.isServing() && nowNanos >= decisionNanos) {
+            witnesses.clear();
+            if (!isMarkDue) {
+                context.executors().storage().execute(storage.overwritten()::dismiss);
+            }
+        }
+    }
+
+    private boolean isRestartedVoter(Member process) {
+        VoterId disk = VoterId.of(process);
+        return state.voters().ids().contains(disk)
+                && !witnesses.getOrDefault(disk, process.id()).equals(process.id());
+    }
+
+    private void list() {
+        boolean marks = isMarkDue;
+        isMarkDue = false;
+        isListing = true;
+        context.executors().storage().execute(() -> {
+            try {
+                if (marks) {
+                    storage.overwritten().markForReview(storage.disk());
+                }
+                List<String> files = OverwrittenEntries.toReview(storage.disk());
+                context.execute(() -> listed(files));
+            } catch (IOException e) {
+                // The log reports a failing disk. The condition stays as it is until another attempt succeeds.
+                context.execute(() -> failed(marks));
+            }
+        });
+    }
+
+    private void listed(List<String> files) {
+        isListing = false;
+        if (!isMarkDue) {
+            listNanos = files.isEmpty() ? Long.MAX_VALUE : context.now() + LIST_NANOS;
+            condition.set(files.isEmpty() ? "" : message(String.join(", ", files)));
+        }
+    }
+
+    private void failed(boolean hadToMark) {
+        isListing = false;
+        isMarkDue |= hadToMark;
+        listNanos = context.now() + LIST_NANOS;
+    }
+
+    private String message(String files) {
+        return "the group has overwritten entries of this node's log. They may have been acknowledged, if the disk of"
+                + " another voter has lost data. They are saved in "
+                + storage.disk().where() + ", as " + files
+                + ". Write again what you need, and then delete these files; see 'Damaged disks' in"
+                + " docs/operations/voters.md";
+    }
+}
