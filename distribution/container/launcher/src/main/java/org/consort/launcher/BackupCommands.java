@@ -40,6 +40,7 @@ import org.consort.host.durable.backup.OfflineModel;
 import org.consort.host.durable.backup.ReadOnlyDisk;
 import org.consort.host.durable.backup.SavedState;
 import org.consort.host.durable.storage.LogFiles;
+import org.consort.host.durable.storage.LogOwner;
 import org.consort.host.durable.storage.SnapshotFile;
 import org.consort.internal.Daemons;
 import org.consort.launcher.client.AdminSocket;
@@ -182,6 +183,10 @@ public final class BackupCommands {
                 errors.println(
                         "consort: this log does not show whether the entries after index " + saved.committedIndex()
                                 + " were committed. They are included, because they may have been acknowledged");
+            }
+            if (Files.isDirectory(path) && LogOwner.isMissing(new ReadOnlyDisk(path, bytes -> {}))) {
+                errors.println(
+                        "consort: the file 'owner' is missing, so no node starts with this log. It can still be exported");
             }
             if (verb.equals("verify")) {
                 out.println("no damage found: " + describe(saved));

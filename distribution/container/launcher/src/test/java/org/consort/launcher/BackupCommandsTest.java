@@ -261,6 +261,28 @@ class BackupCommandsTest {
         Await.real(20_000).until("its end", () -> group.status().isHealthy());
     }
 
+    @Test
+    void a_running_node_writes_a_deleted_owner_file_again() throws IOException {
+        Path owner = log("old").resolve("owner");
+        String content = Files.readString(owner);
+
+        Files.delete(owner);
+
+        Await.real(20_000).until("the file is back", () -> Files.exists(owner));
+        assertEquals(content, Files.readString(owner));
+    }
+
+    @Test
+    void a_log_without_its_owner_file_can_be_exported() throws IOException {
+        stop_all();
+        Files.delete(log("old").resolve("owner"));
+
+        String said = run(0, "log", "export", log("old"), "--to", folder.resolve("export"));
+
+        assertContains("'owner' is missing", said);
+        assertContains("saved group 'g'", said);
+    }
+
     private void restore(Path from, String node) {
         run(0, "restore", from, "--to", log(node));
         found(node);

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -34,6 +36,8 @@ import org.consort.spi.transport.Channel;
  * links and no disk.
  */
 public final class OfflineLog {
+    private static final Pattern DIRECTORY = Pattern.compile("[/\\\\]log-([^/\\\\]+)$");
+
     private OfflineLog() {}
 
     /**
@@ -47,7 +51,7 @@ public final class OfflineLog {
             throw new IOException(
                     "there is no log in " + disk.where() + ": specify the directory data/log-GROUP of a durable group");
         }
-        LogOwner owner = LogOwner.read(disk);
+        String group = groupOf(disk);
         EpochLogFiles files = log.get();
         GroupSnapshot.Head head = SnapshotFile.read(disk, files.snapshotFile(), GroupSnapshot::readHead);
         // Nobody answers, so it does not matter for which voter the instance acts.
@@ -73,12 +77,25 @@ public final class OfflineLog {
                 && ordered.block().level() != Delivery.ATOMIC);
         // The instance stays open, because the tail borrows its slabs. They are on the heap.
         return new SavedState(
-                owner.group(),
+                group,
                 Optional.empty(),
                 use -> SnapshotFile.read(disk, files.snapshotFile(), use),
                 head,
                 tail,
                 deliveries.lastIndex);
+    }
+
+    /** Only a node needs the file 'owner'. Without it, the name of the directory tells the group. */
+    private static String groupOf(Disk disk) throws IOException {
+        if (!LogOwner.isMissing(disk)) {
+            return LogOwner.read(disk).group();
+        }
+        Matcher name = DIRECTORY.matcher(disk.where());
+        if (!name.find()) {
+            throw new IOException("the file 'owner' is missing in " + disk.where()
+                    + ", so the group is unknown: rename the directory to log-GROUP");
+        }
+        return name.group(1);
     }
 
     private static ProtocolFactory factory(String type) throws IOException {

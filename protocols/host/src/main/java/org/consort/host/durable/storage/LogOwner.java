@@ -24,6 +24,11 @@ public record LogOwner(String group, VoterId voter) {
     private static final int LIMIT_BYTES = 1 << 12;
     private static final Pattern CONTENT = Pattern.compile("node = (.*)\\ngroup = (.*)\\ndisk = ([0-9a-f]{1,16})\\n");
 
+    /** Whether the file that names the owner certainly does not exist. */
+    public static boolean isMissing(Disk disk) {
+        return disk.isMissing(FILE);
+    }
+
     /** Reads the owner of a log. Throws {@link CorruptLogException} if its file is damaged. */
     public static LogOwner read(Disk disk) throws IOException {
         Matcher content;

@@ -38,6 +38,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     private final Conditions.Source failing;
     private final Runnable snapshotStored;
     private final Disk disk;
+    private final OwnerCheck ownerCheck;
     private final EpochLog.LogFolder folder;
     private final List<Kept> all = new ArrayList<>();
     private final OverwrittenEntries overwritten = new OverwrittenEntries();
@@ -57,6 +58,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         this.snapshotStored = snapshotStored;
         this.disk =
                 new TimedDisk(context.disk(), context::now, context.counters().fsyncs());
+        this.ownerCheck = new OwnerCheck(context, disk);
         this.folder = new EpochLog.LogFolder(
                 disk,
                 context.executors().storage(),
@@ -211,6 +213,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
 
     public void tick(long nowNanos) {
         reportDisk();
+        ownerCheck.tick(isDurable() && hasBegun(), nowNanos);
         if (context.notes().hasBackup() && context.isServing() && hasBegun()) {
             context.notes().hasBackup(false);
             drop(() -> {

@@ -1,0 +1,65 @@
+package org.consort.host.durable.storage;
+
+import java.io.IOException;
+import org.consort.Group.Condition.Kind;
+import org.consort.host.base.metrics.Conditions;
+import org.consort.host.base.runtime.Disk;
+import org.consort.host.kernel.context.MemberContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the file of the {@link LogOwner} again if it is deleted while the node runs. Without it, the node could not
+ * restart from its log. Group's thread.
+ */
+final class OwnerCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(OwnerCheck.class);
+    private static final long INTERVAL_NANOS = 1_000_000_000L;
+
+    private final MemberContext context;
+    private final Disk disk;
+    private final Conditions.Source failing;
+
+    /** {@link Long#MAX_VALUE} during a check, so that checks don't pile up behind a disk that hangs. */
+    private long dueNanos = Long.MIN_VALUE;
+
+    OwnerCheck(MemberContext context, Disk disk) {
+        this.context = context;
+        this.disk = disk;
+        this.failing = context.conditions().source(Kind.DISK_FAILING);
+    }
+
+    /** @param hasLog whether a restart would need the file */
+    void tick(boolean hasLog, long nowNanos) {
+        if (!hasLog) {
+            failing.clear();
+        } else if (nowNanos >= dueNanos) {
+            dueNanos = Long.MAX_VALUE;
+            LogOwner owner = new LogOwner(context.name(), context.voterId());
+            context.executors().storage().execute(() -> {
+                String trouble = repair(owner);
+                context.execute(() -> {
+                    dueNanos = context.now() + INTERVAL_NANOS;
+                    failing.set(trouble);
+                });
+            });
+        }
+    }
+
+    /** Returns why the file is still missing; empty if it is there. Storage executor. */
+    private String repair(LogOwner owner) {
+        try {
+            if (LogOwner.isMissing(disk)) {
+                owner.claim(disk);
+                LOG.warn(
+                        "CONSORT-H419 group={} the file 'owner' in {} was deleted, and is written again",
+                        owner.group(),
+                        disk.where());
+            }
+            return "";
+        } catch (IOException e) {
+            return "the file 'owner' in " + disk.where() + " was deleted, and can't be written again: " + e.getMessage()
+                    + ". Don't restart this node until it is back";
+        }
+    }
+}
