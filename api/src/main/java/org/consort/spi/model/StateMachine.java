@@ -112,9 +112,15 @@ public interface StateMachine {
     }
 
     /**
-     * True while a caller at this node waits for the result of entries that are in the log already. Before an update
-     * replaces this machine, the host accepts only {@link StateMachineContext#submitUntilOrdered} from it, and lets the
-     * log continue for a short while until this returns false. Called on the group's thread.
+     * An update of the model's bundle is about to replace this machine, and the machine's earlier submissions are in
+     * the log. From now on the host accepts only {@link StateMachineContext#submitUntilOrdered} from it, and waits for
+     * up to two seconds while the machine {@link #isAwaited}. Called at most once, on the group's thread.
+     */
+    default void prepareToUpdate() {}
+
+    /**
+     * True while an {@linkplain #prepareToUpdate update} should wait for this machine, for example because a caller at
+     * this node waits for the result of entries that are in the log already. Called on the group's thread.
      */
     default boolean isAwaited() {
         return false;

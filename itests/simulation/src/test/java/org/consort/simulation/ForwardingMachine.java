@@ -60,6 +60,11 @@ abstract class ForwardingMachine implements StateMachine {
     }
 
     @Override
+    public void prepareToUpdate() {
+        machine.prepareToUpdate();
+    }
+
+    @Override
     public boolean isAwaited() {
         return machine.isAwaited();
     }

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -51,6 +52,9 @@ final class AttachedObject implements ObjectExecutor.Listener {
     private boolean mayVote;
     private boolean isVoting;
     private boolean isOver;
+
+    /** The index at which the object was last asked to save its state. */
+    private long savedIndex;
 
     private boolean isAttempting;
 
@@ -108,6 +112,25 @@ final class AttachedObject implements ObjectExecutor.Listener {
     /** Whether the log still lacks some of this object's votes. */
     boolean isVoting() {
         return isVoting;
+    }
+
+    /** Whether an update of the model waits until a checkpoint includes the calls on which this object may vote. */
+    boolean owesCheckpoint() {
+        return mayVote
+                && updateLimit() < Long.MAX_VALUE
+                && service.state().hasCallsBefore(updateLimit())
+                && service.checkpoints().failures().reason().isEmpty();
+    }
+
+    /**
+     * During an update of the model, the object votes only on the calls before the returned index, which it saves. A
+     * closed object has saved all its calls.
+     */
+    private long updateLimit() {
+        OptionalLong begun = service.machine().updateIndex();
+        return begun.isPresent() && service.descriptor().replaysCalls() && !registered.isClosed()
+                ? Math.max(begun.getAsLong(), savedIndex) + 1
+                : Long.MAX_VALUE;
     }
 
     /** Loads the service's state into the object. */
@@ -218,6 +241,8 @@ final class AttachedObject implements ObjectExecutor.Listener {
     /** Saves the state after all operations that are in the log now. */
     void save(long limitBytes, boolean mayBeTooLarge, Consumer<ObjectExecutor.Saved> then) {
         long index = service.machine().index();
+        savedIndex = index;
+        sendVotes();
         executor.save(
                 limitBytes,
                 mayBeTooLarge,
@@ -329,7 +354,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
         if (isVoting || isOver || !mayVote) {
             return;
         }
-        long limit = service.machine().departures().voteLimit(service);
+        long limit = Math.min(service.machine().departures().voteLimit(service), updateLimit());
         List<Vote> votes = new ArrayList<>();
         while (!unsentVotes.isEmpty() && unsentVotes.getFirst().call() < limit) {
             votes.add(unsentVotes.removeFirst());

@@ -109,6 +109,10 @@ final class CheckpointWriter {
             abandonIncoming();
             return false;
         }
+        if (object.owesCheckpoint() && service.state().incoming().isEmpty()) {
+            save(object);
+            return true;
+        }
         int failures = service.checkpoints().failures().count();
         boolean isDue = role != Role.SAVING && service.checkpoints().isDue();
         if (!isDue || failures != knownFailures) {
@@ -123,13 +127,16 @@ final class CheckpointWriter {
         int rounds = Math.min(failures / writers.size(), MAX_DOUBLINGS);
         int delayTicks = Math.floorMod(rank - failures, writers.size()) * TAKEOVER_TICKS
                 + (rounds == 0 ? 0 : Math.min(1 << rounds, MAX_RETRY_TICKS));
-        if (waitedTicks < delayTicks) {
-            return true;
+        if (waitedTicks >= delayTicks) {
+            save(object);
         }
+        return true;
+    }
+
+    private void save(AttachedObject object) {
         waitedTicks = 0;
         isSaving = true;
         object.save(service.checkpoints().limitBytes(), wasTooLarge, this::saved);
-        return true;
     }
 
     private void saved(ObjectExecutor.Saved saved) {

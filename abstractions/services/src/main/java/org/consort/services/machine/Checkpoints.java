@@ -58,7 +58,7 @@ final class Checkpoints {
 
     /** Makes a checkpoint due, unless the last checkpoint includes all calls. */
     void requestForCalls() {
-        if (state.hasCallsBefore(Long.MAX_VALUE)) {
+        if (state.hasUnsavedCalls()) {
             request();
         }
     }
@@ -79,7 +79,7 @@ final class Checkpoints {
     /** Whether a serving replica, or the founder of the service, should save its state now. */
     boolean isDue() {
         boolean isWanted = isAwaitedByReplica
-                || service.isPaused() && state.hasCallsBefore(Long.MAX_VALUE)
+                || service.isPaused() && state.hasUnsavedCalls()
                 || requestedIndex > state.checkpoint().through()
                 || !failures.reason().isEmpty()
                 || state.isCheckpointDue(budgetBytes());

@@ -77,7 +77,7 @@ final class Releases {
     }
 
     private boolean isSaved() {
-        return !service.state().hasCallsBefore(Long.MAX_VALUE);
+        return !service.state().hasUnsavedCalls();
     }
 
     /** Nobody has seen an effect of a call that is not confirmed, so any release may execute such a call. */

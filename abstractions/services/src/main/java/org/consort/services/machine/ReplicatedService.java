@@ -249,9 +249,11 @@ final class ReplicatedService implements ReplicationContext {
         callers.add(call, caller);
     }
 
-    /** Whether a caller at this member waits, or this member is writing the last checkpoint of a withdrawn object. */
+    /** Whether a caller at this member waits, or this member has a last checkpoint to write. */
     boolean isAwaited() {
-        return !callers.isEmpty() || local().isWithdrawing();
+        return !callers.isEmpty()
+                || local().isWithdrawing()
+                || local().attached().filter(AttachedObject::owesCheckpoint).isPresent();
     }
 
     /**

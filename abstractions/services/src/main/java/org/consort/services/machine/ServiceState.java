@@ -89,6 +89,11 @@ final class ServiceState {
                 : operations.getLast().history();
     }
 
+    /** Whether the log has calls that the checkpoint does not include. */
+    boolean hasUnsavedCalls() {
+        return calls > 0;
+    }
+
     /** Whether an object that loads the checkpoint has to execute calls from before this index. */
     boolean hasCallsBefore(long index) {
         return calls > 0 && operations.getFirst().index() < index;

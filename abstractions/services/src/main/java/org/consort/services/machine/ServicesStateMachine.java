@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +65,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     private Optional<View> view = Optional.empty();
     private List<MemberId> present = List.of();
     private long index;
+    private OptionalLong updateIndex = OptionalLong.empty();
     private final AtomicBoolean notificationScheduled = new AtomicBoolean();
     private volatile boolean joined;
     private boolean isTickScheduled;
@@ -487,6 +489,21 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                 registry.notifyListeners(this);
             });
         }
+    }
+
+    /**
+     * A user may close an object while no version of this model can save it. So each {@code active} object writes a
+     * checkpoint now; see {@link AttachedObject#owesCheckpoint}.
+     */
+    @Override
+    public void prepareToUpdate() {
+        updateIndex = OptionalLong.of(index);
+        services.values().forEach(service -> service.local().advanceCheckpoint());
+    }
+
+    /** The index of the last log event before an update of this model began; empty if there is no update. */
+    OptionalLong updateIndex() {
+        return updateIndex;
     }
 
     @Override

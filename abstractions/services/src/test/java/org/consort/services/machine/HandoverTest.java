@@ -394,6 +394,31 @@ class HandoverTest extends InventoryFixture {
         assertEquals(0, state(0).operationCount());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 5})
+    void an_object_that_is_closed_during_an_update_of_the_model_leaves_no_call_to_replay(int stepsPerCall) {
+        start(0, new Warehouse(100));
+        reserveSilently(10);
+        ServicesStateMachine updated = cluster.nodes.get(0).machine;
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
+
+        updated.prepareToUpdate();
+        for (int steps = 0; updated.isAwaited() || steps < 20; steps++) {
+            assertTrue(steps < 1000, "the update waits for ever");
+            if (steps % stepsPerCall == 0) {
+                calls.add(proxy(1).reserveSilently(10));
+            }
+            step();
+        }
+        cluster.settle();
+        long acknowledged = calls.stream().filter(CompletableFuture::isDone).count();
+        cluster.replace(0, withoutTheObject -> {});
+        start(0, stricter);
+
+        assertReserved(10 * (1 + (int) acknowledged));
+        assertHealthy();
+    }
+
     @Test
     void an_object_does_not_inherit_the_role_of_another_release_across_an_update_of_the_model() {
         start(0, new Warehouse(100));

@@ -298,6 +298,9 @@ public final class ModelBundleUpdates {
                 .settled(Delivery.ATOMIC)
                 .thenRun(() -> context.execute(() -> {
                     update.settled = true;
+                    if (isDraining(update) && update.slot.isEnabled() && !update.refusesAll) {
+                        machine(update).prepareToUpdate();
+                    }
                     saveWhenIdle(update);
                 }));
     }
@@ -328,8 +331,12 @@ public final class ModelBundleUpdates {
         return models.context(update.slot.number());
     }
 
+    private boolean isDraining(Update update) {
+        return update.old == null && !update.gone.isDone() && updates.get(update.slot.number()) == update;
+    }
+
     private void saveWhenIdle(Update update) {
-        if (update.old != null || update.gone.isDone() || updates.get(update.slot.number()) != update) {
+        if (!isDraining(update)) {
             return;
         }
         if (!update.slot.isEnabled()) {
