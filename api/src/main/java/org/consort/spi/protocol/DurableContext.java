@@ -15,7 +15,7 @@ public interface DurableContext extends ProtocolContext {
      * {@link DurableProtocol#checkpoint}. The record is stable when a later {@link #sync} is answered. Before that, a
      * crash may lose it, together with all later records.
      *
-     * @param record the caller can reuse it when this returns; at most {@link #FRAME_LIMIT_BYTES}
+     * @param record the caller can reuse it when this returns; from 1 byte to {@link #FRAME_LIMIT_BYTES}
      */
     void store(Frame record);
 

@@ -11,16 +11,22 @@ import org.consort.spi.Slab;
  * A protocol that keeps its log on disk, restarts from it, and has fixed voters. If a factory says that its settings
  * are {@linkplain ProtocolFactory#isDurable durable}, it gets a {@link DurableContext}, and has to return an instance
  * of this type. With other settings, the host calls none of these methods. The rules of {@link Protocol} apply to them.
+ *
+ * <p>If the next epoch has the same protocol, the host appends its records to the same log, without a snapshot. So
+ * before {@link #stop} returns, an instance whose epoch {@linkplain ProtocolContext#isOver is over} must have stored
+ * the records from which {@link #resume} delivers all entries of that epoch.
  */
 public interface DurableProtocol extends Protocol {
 
     /**
      * Writes the records that are needed to continue from the current delivered state. The protocol must call
-     * {@link DurableContext#store} for them before it returns. The host stores a snapshot of that state with them.
-     * Called before anything else is stored, and again when there are many records. Earlier records are dropped when
-     * the snapshot and the new records are stable; {@link #stored} is not called before that.
+     * {@link DurableContext#store} for them before it returns. The host stores a snapshot of that state with them,
+     * unless the log of the previous epoch leads to that state. Called before anything else is stored, and again when
+     * there are many records. Earlier records are dropped when the snapshot and the new records are stable.
+     * {@link #stored} is not called before a restart could restore the state of the first checkpoint.
      *
-     * @return false if this member does not know yet where it begins; nothing is stored then, and the host asks again
+     * @return false if this member has joined, and does not know yet where it begins; nothing is stored then, and the
+     *     host asks again
      */
     boolean checkpoint();
 
@@ -49,7 +55,7 @@ public interface DurableProtocol extends Protocol {
      * view yet: it delivers and installs what it has missed, until the host has asked to {@linkplain #admit admit} it
      * and a view contains it. It gets no submissions, links or suspicions before that.
      *
-     * @param start the state of the snapshot that belongs to the first record; without records, the beginning of the
+     * @param start the state at the checkpoint with which the records begin; without records, the beginning of the
      *     epoch
      * @param self this process, with its disk
      * @throws MalformedException if the records can't be decoded, or do not fit the snapshot

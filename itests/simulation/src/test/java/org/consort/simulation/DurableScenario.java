@@ -136,6 +136,11 @@ final class DurableScenario implements Application {
         return this;
     }
 
+    DurableScenario withExtraTransport(String name) {
+        plan = plan.withExtraTransport(name);
+        return this;
+    }
+
     /** Adds a model that claims to hold this much. */
     DurableScenario withStateOf(long bytes) {
         ModelFactory large = new WrappedFactory(new ControlFactory()) {

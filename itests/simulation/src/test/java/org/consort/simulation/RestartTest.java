@@ -52,7 +52,7 @@ class RestartTest {
                 .pause(200);
     }
 
-    private static List<String> snapshots(Process process) {
+    static List<String> snapshots(Process process) {
         return process.files().keySet().stream()
                 .filter(name -> name.contains(".snapshot"))
                 .toList();

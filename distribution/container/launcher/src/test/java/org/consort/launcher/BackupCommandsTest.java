@@ -230,6 +230,28 @@ class BackupCommandsTest {
     }
 
     @Test
+    void an_export_includes_the_entries_of_all_epochs_since_the_snapshot_with_their_receipts() {
+        List<Receipt> receipts = new ArrayList<>();
+        for (int change = 0; change < 2; change++) {
+            group.changeStack(group.stack().with("window.bytes", String.valueOf(65_536 + change)))
+                    .join();
+            receipts.add(group.submit(ByteBuffer.allocate(1), "id" + change).join());
+        }
+        put("last");
+        stop_all();
+
+        run(0, "log", "export", log("old"), "--to", folder.resolve("export"));
+        restore(folder.resolve("export"), "new");
+
+        assertEquals("last", value(database));
+        for (int change = 0; change < 2; change++) {
+            assertEquals(
+                    receipts.get(change),
+                    group.submit(ByteBuffer.allocate(1), "id" + change).join());
+        }
+    }
+
+    @Test
     void a_stalled_backup_blocks_no_writes_and_its_failure_is_reported() throws IOException {
         CompletableFuture<String> failure = new CompletableFuture<>();
         CompletableFuture<Receipt> stalled = group.backup(new OutputStream() {

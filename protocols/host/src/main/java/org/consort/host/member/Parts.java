@@ -138,7 +138,7 @@ final class Parts {
 
         // The log, and the protocols that order it.
         applier = new LogApplier(context.self(), submissions, groupContext, upcalls);
-        storage = new LogStorage(context, this::snapshotStored);
+        storage = new LogStorage(context, this::epochStored);
         epochs = new Epochs(context.self(), upcalls, context.guard());
         pacer = new SubmissionPacer(3 * timing.heartbeatNanos());
         driver = new ProtocolDriver(context, epochs, peers, detector, submissions, pacer);
@@ -219,7 +219,7 @@ final class Parts {
         detector.changed(member, suspected, why);
     }
 
-    private void snapshotStored() {
+    private void epochStored() {
         heartbeats.sendNow();
     }
 

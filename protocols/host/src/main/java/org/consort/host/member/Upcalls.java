@@ -11,6 +11,7 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.network.TransportAddress;
+import org.consort.host.durable.storage.EpochBoundary;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.epochs.RecordLog;
 import org.consort.host.kernel.modules.ResolvedStack;
@@ -193,9 +194,7 @@ final class Upcalls implements Parts.Calls {
 
     @Override
     public Optional<RecordLog> openLog(ResolvedStack on, Protocol protocol, boolean continues) {
-        return parts().storage
-                .open(on.factory(), on.settings(), protocol, continues)
-                .map(RecordLog.class::cast);
+        return parts().storage.open(on, EpochBoundary.of(parts().state), protocol, continues);
     }
 
     @Override

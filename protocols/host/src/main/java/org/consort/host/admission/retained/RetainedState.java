@@ -242,20 +242,23 @@ public final class RetainedState {
     }
 
     /**
-     * This node has a log that begins with this snapshot, and takes precedence over a spare copy.
+     * This node has a log, which takes precedence over a spare copy.
      *
-     * @return whether there is a copy of the same or a later state in that log
+     * @param line the log's group ID
+     * @param epoch the last epoch in the log
+     * @param lastIndex the last entry before the log's records of that epoch
+     * @return whether there is a copy of the same or a later state in that epoch
      */
-    public boolean logFound(GroupSnapshot.Head snapshot) {
+    public boolean logFound(long line, long epoch, long lastIndex) {
         if (isSpare) {
             index = 0;
             others = Set.of();
         }
         LocalSnapshot own = copy;
         return own != null
-                && own.head().view().line() == snapshot.view().line()
-                && own.head().epoch() == snapshot.epoch()
-                && own.head().lastIndex() >= snapshot.lastIndex();
+                && own.head().view().line() == line
+                && own.head().epoch() == epoch
+                && own.head().lastIndex() >= lastIndex;
     }
 
     // ---- continuing from the copy

@@ -13,7 +13,9 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.base.runtime.Disk;
+import org.consort.host.durable.storage.EpochBoundary;
 import org.consort.host.durable.storage.EpochLogFiles;
+import org.consort.host.durable.storage.EpochRecords;
 import org.consort.host.durable.storage.LogFiles;
 import org.consort.host.durable.storage.LogOwner;
 import org.consort.host.durable.storage.SnapshotFile;
@@ -54,35 +56,54 @@ public final class OfflineLog {
         String group = groupOf(disk);
         EpochLogFiles files = log.get();
         GroupSnapshot.Head head = SnapshotFile.read(disk, files.snapshotFile(), GroupSnapshot::readHead);
-        // Nobody answers, so it does not matter for which voter the instance acts.
-        MemberId self = new MemberId("offline", 0);
-        Deliveries deliveries = new Deliveries(head.lastIndex());
-        DurableProtocol protocol = (DurableProtocol) factory(head.stack().protocol())
-                .create(new Settings("the log", head.stack().settings()), self, deliveries);
+        List<UndeliveredTail.Entry> tail = new ArrayList<>();
+        long committedIndex = head.lastIndex();
         try {
-            files.replay(protocol::recovered);
-            protocol.resume(
-                    new EpochStart(head.epoch(), head.view(), head.lastIndex() + 1, List.of(), false, VoterSet.NONE),
-                    new Member(0, self, Map.of(), Map.of()),
-                    0);
+            List<EpochRecords> epochs = files.epochs(EpochBoundary.of(head));
+            for (int i = 0; i < epochs.size(); i++) {
+                Optional<EpochBoundary> next =
+                        i + 1 < epochs.size() ? Optional.of(epochs.get(i + 1).start()) : Optional.empty();
+                committedIndex = readEpoch(epochs.get(i), next, tail);
+            }
         } catch (MalformedException e) {
             throw new IOException(
                     "the records in " + disk.where() + " can't be decoded: " + e.getMessage()
                             + "; were they written by another version?",
                     e);
         }
-        List<UndeliveredTail.Entry> tail = new ArrayList<>(deliveries.entries);
-        tail.addAll(protocol.salvage().entries());
         tail.removeIf(entry -> entry instanceof UndeliveredTail.Ordered ordered
                 && ordered.block().level() != Delivery.ATOMIC);
-        // The instance stays open, because the tail borrows its slabs. They are on the heap.
         return new SavedState(
-                group,
-                Optional.empty(),
-                use -> SnapshotFile.read(disk, files.snapshotFile(), use),
-                head,
-                tail,
-                deliveries.lastIndex);
+                group, Optional.empty(), use -> SnapshotFile.read(disk, files.snapshotFile(), use), head, tail, committedIndex);
+    }
+
+    /**
+     * Appends the entries of one epoch to the tail, and returns the last index that is known to be committed.
+     *
+     * @param next empty for the last epoch, whose uncommitted entries are appended too
+     */
+    private static long readEpoch(EpochRecords epoch, Optional<EpochBoundary> next, List<UndeliveredTail.Entry> tail)
+            throws IOException {
+        EpochBoundary start = epoch.start();
+        // Nobody answers, so it does not matter for which voter the instance acts.
+        MemberId self = new MemberId("offline", 0);
+        Deliveries deliveries = new Deliveries(
+                start.lastIndex(), next.map(EpochBoundary::lastIndex).orElse(Long.MAX_VALUE));
+        // The instance stays open, because the tail borrows its slabs. They are on the heap.
+        DurableProtocol protocol = (DurableProtocol) factory(start.stack().protocol())
+                .create(new Settings("the log", start.stack().settings()), self, deliveries);
+        epoch.replay(protocol::recovered);
+        protocol.resume(
+                new EpochStart(start.epoch(), start.view(), start.lastIndex() + 1, List.of(), false, VoterSet.NONE),
+                new Member(0, self, Map.of(), Map.of()),
+                0);
+        tail.addAll(deliveries.entries);
+        if (next.isEmpty()) {
+            tail.addAll(protocol.salvage().entries());
+        } else if (deliveries.lastIndex != next.get().lastIndex()) {
+            throw next.get().notReached(deliveries.lastIndex);
+        }
+        return deliveries.lastIndex;
     }
 
     /** Only a node needs the file 'owner'. Without it, the name of the directory tells the group. */
@@ -110,15 +131,23 @@ public final class OfflineLog {
     /** Collects what the protocol knows to be committed. */
     private static final class Deliveries implements DurableContext {
         final List<UndeliveredTail.Entry> entries = new ArrayList<>();
+        final long endIndex;
         long lastIndex;
 
-        Deliveries(long lastIndex) {
+        /** @param endIndex the last entry of the epoch */
+        Deliveries(long lastIndex, long endIndex) {
             this.lastIndex = lastIndex;
+            this.endIndex = endIndex;
+        }
+
+        @Override
+        public boolean isOver() {
+            return lastIndex >= endIndex;
         }
 
         @Override
         public void deliver(Block block, long firstIndex) {
-            if (block.level() == Delivery.ATOMIC) {
+            if (block.level() == Delivery.ATOMIC && !isOver()) {
                 block.slab().retain();
                 entries.add(new UndeliveredTail.Ordered(block));
                 lastIndex += block.entries();
@@ -127,8 +156,10 @@ public final class OfflineLog {
 
         @Override
         public void install(View view) {
-            entries.add(new UndeliveredTail.Entered(view));
-            lastIndex++;
+            if (!isOver()) {
+                entries.add(new UndeliveredTail.Entered(view));
+                lastIndex++;
+            }
         }
 
         @Override

@@ -23,12 +23,15 @@ import org.consort.host.base.wire.LogAnnouncement;
 import org.consort.host.base.wire.LogAnnouncement.Activity;
 import org.consort.host.base.wire.StateCopy;
 import org.consort.host.durable.storage.EntryFormatter;
+import org.consort.host.durable.storage.EpochBoundary;
 import org.consort.host.durable.storage.EpochLog;
+import org.consort.host.durable.storage.EpochRecords;
 import org.consort.host.durable.storage.LogStorage;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.context.Phase;
+import org.consort.host.kernel.epochs.RecordLog;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.membership.PeerLinks;
@@ -37,6 +40,7 @@ import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.Frame;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
@@ -65,6 +69,17 @@ public final class GroupRecovery implements MembershipListener {
 
     /** For how many suspicion timeouts a node looks for the group on another transport than its log names. */
     private static final int REDIRECT_FACTOR = 4;
+
+    /** The log of an instance that only delivers an epoch that has ended. It gets no frames, and promises nothing. */
+    private static final RecordLog READ_ONLY = new RecordLog() {
+        @Override
+        public void store(Frame record) {}
+
+        @Override
+        public long sync() {
+            return 1;
+        }
+    };
 
     private final MemberContext context;
     private final GroupState state;
@@ -150,7 +165,7 @@ public final class GroupRecovery implements MembershipListener {
     // ---- 2. restore
 
     private void restore(LogReader.Found log) {
-        GroupSnapshot.Head head = log.head();
+        EpochBoundary head = log.last();
         if (!context.notes().takeRedirected() && !head.stack().transport().equals(state.mainPath().transport)) {
             wantedTransport = head.stack().transport();
             return;
@@ -166,7 +181,7 @@ public final class GroupRecovery implements MembershipListener {
                 head.lastIndex(),
                 log.files().bytes());
         isLogUnread = context.group().isLogUnreadable(head.stack().protocol());
-        boolean hasLaterCopy = retained.logFound(head);
+        boolean hasLaterCopy = retained.logFound(head.view().line(), head.epoch(), head.lastIndex());
         Optional<LocalSnapshot> own = retained.resumable().filter(copy -> hasLaterCopy);
         Consumer<Throwable> failed =
                 e -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e);
@@ -212,22 +227,17 @@ public final class GroupRecovery implements MembershipListener {
             return;
         }
         context.enter(Phase.RECOVERING);
-        wantedTransport = state.namedStack().transport();
-        redirectNanos = context.now() + (state.isOnGroupTransport() ? 0 : REDIRECT_FACTOR * suspicionNanos);
+        wantedTransport = log.last().stack().transport();
+        boolean isOnTransport = wantedTransport.equals(state.mainPath().transport);
+        redirectNanos = context.now() + (isOnTransport ? 0 : REDIRECT_FACTOR * suspicionNanos);
+        storage.reopen(log.files(), isLogUnread ? 0 : log.snapshot().bytes(), log.last());
         if (isLogUnread) {
-            storage.reopen(log.files(), 0, new ProtocolStandIn.Instance());
+            storage.attach(new ProtocolStandIn.Instance());
             parkFailedProtocol();
             return;
         }
         try {
-            resume(log.head().view(), log.head().lastIndex(), protocol -> {
-                EpochLog reopened = storage.reopen(log.files(), log.snapshot().bytes(), protocol);
-                if (hasProtocolFailed()) {
-                    storage.suspend();
-                }
-                log.files().replay(protocol::recovered);
-                return reopened;
-            });
+            replay(log.epochs());
         } catch (MalformedException e) {
             context.finish(
                     End.FAILED,
@@ -245,19 +255,55 @@ public final class GroupRecovery implements MembershipListener {
         }
     }
 
+    /** Applies the epochs that have ended, and resumes the protocol in the last epoch. */
+    private void replay(List<EpochRecords> epochs) {
+        EpochRecords last = epochs.get(epochs.size() - 1);
+        for (int i = 0; i < epochs.size() - 1 && !context.hasEnded(); i++) {
+            // A state that was taken over from memory is in the last epoch already.
+            if (epochs.get(i).start().epoch() == state.epoch()) {
+                replayEnded(epochs.get(i), epochs.get(i + 1).start());
+            }
+        }
+        if (context.hasEnded()) {
+            return;
+        }
+        resume(last.start().view(), last.start().lastIndex(), protocol -> {
+            RecordLog reopened = storage.attach(protocol);
+            if (hasProtocolFailed()) {
+                storage.suspend();
+            }
+            last.replay(protocol::recovered);
+            return reopened;
+        });
+    }
+
+    private void replayEnded(EpochRecords epoch, EpochBoundary next) {
+        resume(epoch.start().view(), epoch.start().lastIndex(), protocol -> {
+            epoch.replay(protocol::recovered);
+            return READ_ONLY;
+        });
+        if (context.hasEnded()) {
+            return;
+        } else if (!state.isEpochEnding() || state.lastIndex() != next.lastIndex()) {
+            throw next.notReached(state.lastIndex());
+        }
+        membership.stopProtocol();
+        state.followChange().ifPresent(missing -> context.finish(End.FAILED, missing));
+    }
+
     private void copyTail() {
         UndeliveredTail tail = salvage();
         parkedTail = new UndeliveredTail(tail.progress(), GroupState.copyLogEntries(tail));
     }
 
-    private void resume(View view, long lastIndex, Function<DurableProtocol, EpochLog> open) {
+    private void resume(View view, long lastIndex, Function<DurableProtocol, RecordLog> open) {
         replayedIndex = lastIndex;
         viewNanos = context.now();
         membership.resumeProtocol(
                 new EpochStart(state.epoch(), view, lastIndex + 1, List.of(), false, state.voters()), open);
     }
 
-    /** Resumes the protocol at the present state, with a new log. The old one stays until that is stable. */
+    /** Resumes the protocol at the present state. If that needs a new log, the old log stays until it is stable. */
     private void beginLog(List<byte[]> records) {
         ResolvedStack stack = state.stack();
         if (hasProtocolFailed() || stack.factory() instanceof ProtocolStandIn) {
@@ -266,9 +312,9 @@ public final class GroupRecovery implements MembershipListener {
         }
         resume(state.view(), state.lastIndex(), protocol -> {
             records.forEach(record -> protocol.recovered(Slab.of(ByteBuffer.wrap(record)), 0, record.length));
-            return storage.open(stack.factory(), stack.settings(), protocol, false)
-                    .orElseThrow();
+            return storage.open(stack, EpochBoundary.of(state), protocol, false).orElseThrow();
         });
+        storage.closeOlder();
     }
 
     /**
@@ -286,8 +332,14 @@ public final class GroupRecovery implements MembershipListener {
             return;
         }
         ProtocolStack before = state.stack().over("");
-        stopProtocol();
+        membership.stopProtocol();
         Optional<String> missing = state.followChange();
+        if (missing.isPresent()
+                || state.stack().isInMemory()
+                || !state.isOnGroupTransport()
+                || !storage.isContinuedBy(EpochBoundary.of(state))) {
+            storage.suspend();
+        }
         wantedTransport = state.namedStack().transport();
         redirectNanos = Long.MIN_VALUE;
         if (missing.isPresent()) {

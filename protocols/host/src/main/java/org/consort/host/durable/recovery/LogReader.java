@@ -1,6 +1,7 @@
 package org.consort.host.durable.recovery;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -10,7 +11,9 @@ import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.runtime.DiskInUseException;
 import org.consort.host.base.wire.UnknownFormatException;
 import org.consort.host.durable.storage.CorruptLogException;
+import org.consort.host.durable.storage.EpochBoundary;
 import org.consort.host.durable.storage.EpochLogFiles;
+import org.consort.host.durable.storage.EpochRecords;
 import org.consort.host.durable.storage.LogFiles;
 import org.consort.host.durable.storage.LogStorage;
 import org.consort.host.durable.storage.SnapshotFile;
@@ -30,7 +33,13 @@ final class LogReader {
     private static final long RETRY_NANOS = 5_000_000_000L;
 
     /** What was read of one epoch log. */
-    public record Found(EpochLogFiles files, SnapshotFile.Checked snapshot, GroupSnapshot.Head head) {}
+    public record Found(EpochLogFiles files, SnapshotFile.Checked snapshot, List<EpochRecords> epochs) {
+
+        /** The start of the last epoch, or the position of the snapshot if that is later. */
+        EpochBoundary last() {
+            return epochs.get(epochs.size() - 1).start();
+        }
+    }
 
     private final MemberContext context;
     private final LogStorage storage;
@@ -96,7 +105,7 @@ final class LogReader {
 
     private Found found(EpochLogFiles files) throws IOException {
         SnapshotFile.Checked snapshot = SnapshotFile.check(storage.disk(), files.snapshotFile());
-        return new Found(files, snapshot, snapshot.read(GroupSnapshot::readHead));
+        return new Found(files, snapshot, files.epochs(EpochBoundary.of(snapshot.read(GroupSnapshot::readHead))));
     }
 
     /** Together with other nodes, this one could continue the old group beside the forced one. */

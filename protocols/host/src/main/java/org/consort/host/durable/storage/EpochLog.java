@@ -8,17 +8,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.runtime.Environment.TaskExecutor;
 import org.consort.host.base.runtime.FileLostException;
-import org.consort.host.kernel.epochs.RecordLog;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log on disk of one epoch's protocol instance. Records go to the storage executor in batches, one at a time, so
- * that everything that waits in the meantime needs only one fsync. Nothing is reported as stable before the first
- * snapshot is stable. Group's thread.
+ * The log on disk of consecutive epochs that have the same protocol. Records go to the storage executor in batches, one
+ * at a time, so that everything that waits in the meantime needs only one fsync. Nothing is reported as stable before
+ * the first snapshot is stable. Group's thread.
  */
-public final class EpochLog implements RecordLog {
+public final class EpochLog {
 
     /** A write that takes longer counts as a failure of the disk. */
     public static final int OVERDUE_SECONDS = 5;
@@ -185,17 +184,27 @@ public final class EpochLog implements RecordLog {
         open = new RecordBatch(generation);
     }
 
-    @Override
+    /** See {@link org.consort.spi.protocol.DurableContext#store}. */
     public void store(Frame record) {
-        if (record.length() > ProtocolContext.FRAME_LIMIT_BYTES) {
+        if (record.length() == 0 || record.length() > ProtocolContext.FRAME_LIMIT_BYTES) {
             throw new IllegalArgumentException("a record of " + record.length() + " bytes");
         }
+        append(record);
+    }
+
+    /** From here on records belong to another epoch. */
+    void beginEpoch(EpochBoundary boundary) {
+        append(new Frame());
+        append(boundary.toRecord());
+    }
+
+    private void append(Frame record) {
         open.add(record);
         isDirty = true;
         bytes += record.length();
     }
 
-    @Override
+    /** See {@link org.consort.spi.protocol.DurableContext#sync}. */
     public long sync() {
         requested++;
         isDirty = false;

@@ -4,16 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import org.consort.spi.Slab;
+import org.consort.spi.ByteReader;
 
 /** An epoch log as read from disk: the snapshot to start with, and the records after it. */
 public final class EpochLogFiles {
-
-    /** Receives records. */
-    public interface RecordConsumer {
-        /** One record, borrowed. */
-        void record(Slab slab, int offset, int length);
-    }
 
     /** A valid batch and the segment that it is in. */
     record Kept(SegmentReader segment, SegmentReader.ValidBatch batch) {}
@@ -59,21 +53,28 @@ public final class EpochLogFiles {
         return sum;
     }
 
-    /** Hands out all records, oldest first. */
-    public void replay(RecordConsumer to) {
-        SegmentReader of = null;
-        Slab slab = Slab.of(ByteBuffer.allocate(0));
+    /**
+     * Splits the records at the boundaries of epochs, oldest first.
+     *
+     * @param first the position of the snapshot
+     * @throws org.consort.spi.MalformedException if a boundary can't be decoded
+     */
+    public List<EpochRecords> epochs(EpochBoundary first) {
+        List<EpochRecords> epochs = new ArrayList<>(List.of(new EpochRecords(first)));
+        boolean isBoundary = false;
         for (Kept kept : batches) {
-            if (kept.segment() != of) {
-                of = kept.segment();
-                slab.release();
-                slab = Slab.of(of.bytes());
-            }
-            for (SegmentReader.RecordRange place : kept.batch().records()) {
-                to.record(slab, place.offset(), place.length());
+            ByteBuffer segment = kept.segment().bytes();
+            for (SegmentReader.RecordRange record : kept.batch().records()) {
+                if (isBoundary) {
+                    ByteReader in = ByteReader.of(segment.slice(record.offset(), record.length()));
+                    epochs.add(new EpochRecords(EpochBoundary.read(in)));
+                } else if (record.length() > 0) {
+                    epochs.get(epochs.size() - 1).add(segment, record);
+                }
+                isBoundary = record.length() == 0;
             }
         }
-        slab.release();
+        return epochs;
     }
 
     void addBatches(SegmentReader segment) {

@@ -32,7 +32,6 @@ final class LogCompactor {
     private final MemberContext context;
     private final Runnable stored;
     private final EpochLog epochLog;
-    private final DurableProtocol protocol;
     private final boolean continues;
     private final Disk disk;
     private Step step = Step.IDLE;
@@ -49,18 +48,11 @@ final class LogCompactor {
      * @param continues whether older epoch logs are still needed by members that have not ended their epochs
      * @param stored runs when a snapshot is on disk
      */
-    LogCompactor(
-            MemberContext context,
-            Disk disk,
-            EpochLog epochLog,
-            DurableProtocol protocol,
-            boolean continues,
-            Runnable stored) {
+    LogCompactor(MemberContext context, Disk disk, EpochLog epochLog, boolean continues, Runnable stored) {
         this.context = context;
         this.stored = stored;
         this.disk = disk;
         this.epochLog = epochLog;
-        this.protocol = protocol;
         this.continues = continues;
         reserveSpace(0);
     }
@@ -83,8 +75,8 @@ final class LogCompactor {
         return epochLog;
     }
 
-    /** After every burst, when the instance has delivered all that it could. */
-    void burstEnd(GroupSnapshot.Source state, long nowNanos) {
+    /** After every burst, when the instance of the current epoch has delivered all that it could. */
+    void burstEnd(GroupSnapshot.Source state, DurableProtocol protocol, long nowNanos) {
         if (closed) {
             return;
         }
@@ -93,7 +85,7 @@ final class LogCompactor {
                 && isDue(state)
                 && nowNanos >= notBeforeNanos
                 && state.missingModel().isEmpty()) {
-            take(state);
+            take(state, protocol);
         } else if (step == Step.STORING && epochLog.onDisk() >= token) {
             write();
         }
@@ -128,7 +120,7 @@ final class LogCompactor {
         isRequested = true;
     }
 
-    private void take(GroupSnapshot.Source state) {
+    private void take(GroupSnapshot.Source state, DurableProtocol protocol) {
         epochLog.roll();
         if (!protocol.checkpoint()) {
             return;
@@ -185,6 +177,10 @@ final class LogCompactor {
         notBeforeNanos = context.now() + RETRY_NANOS;
         LOG.warn("CONSORT-H406 group={} a snapshot can't be saved, retrying: {}", context.name(), e.toString());
         epochLog.snapshotFailed(e);
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     /** Writes nothing more. */

@@ -4,58 +4,127 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.consort.Group.Condition.Kind;
 import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.metrics.TimedDisk;
 import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.runtime.InvariantViolation;
 import org.consort.host.base.wire.LogStatus;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.epochs.LogStore;
+import org.consort.host.kernel.epochs.RecordLog;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.modules.ProtocolStandIn;
-import org.consort.spi.Settings;
+import org.consort.host.kernel.modules.ResolvedStack;
+import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.ProtocolFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the records of protocol instances on disk: an epoch log for each instance that keeps records, and snapshots
- * for the current one. Group's thread.
+ * Stores the records of protocol instances on disk, with the snapshots that they follow. Group's thread.
+ *
+ * <p>An epoch that keeps the durable protocol appends to the log of the previous epoch, after an {@link EpochBoundary}.
+ * So the cost of such a change does not depend on the size of the state. Any other durable epoch begins a new log,
+ * which counts only once its first snapshot is on disk.
  */
 public final class LogStorage implements LogStore, EpochLog.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogStorage.class);
 
-    private record Kept(EpochLog epochLog, DurableProtocol protocol) {}
+    /** A protocol instance, and its access to a log. */
+    private final class Instance implements RecordLog {
+        final EpochLog epochLog;
+        final DurableProtocol protocol;
+
+        /** Present if the instance appends to the log of the previous epoch. */
+        final Optional<EpochBoundary> boundary;
+
+        /** The token of the sync that makes the boundary stable; 0 if the boundary is stable, or there is none. */
+        long boundaryToken;
+
+        boolean isSuperseded;
+
+        Instance(EpochLog epochLog, DurableProtocol protocol, Optional<EpochBoundary> boundary) {
+            this.epochLog = epochLog;
+            this.protocol = protocol;
+            this.boundary = boundary;
+        }
+
+        @Override
+        public void started() {
+            if (boundary.isEmpty()) {
+                return;
+            }
+            // These records share a batch, so a restart finds all of them or none.
+            epochLog.beginEpoch(boundary.get());
+            InvariantViolation.check(
+                    protocol.checkpoint(),
+                    "the protocol has stored no checkpoint at the start of epoch %d, after index %d",
+                    boundary.get().epoch(),
+                    boundary.get().lastIndex());
+            boundaryToken = epochLog.sync();
+            if (!epochLog.error().isEmpty()) {
+                protocol.diskFails(epochLog.error(), context.now());
+            }
+        }
+
+        /**
+         * An instance of a past epoch still answers the members that have not ended that epoch. Its records are dropped
+         * once a later epoch has begun in the same log: its next sync makes the boundary stable, and a restart never
+         * takes part in an epoch before the last boundary.
+         */
+        @Override
+        public void store(Frame record) {
+            if (!isSuperseded) {
+                epochLog.store(record);
+            }
+        }
+
+        @Override
+        public long sync() {
+            return epochLog.sync();
+        }
+    }
 
     private final MemberContext context;
     private final Conditions.Source failing;
-    private final Runnable snapshotStored;
+    private final Runnable epochStored;
     private final Disk disk;
     private final OwnerCheck ownerCheck;
     private final EpochLog.LogFolder folder;
-    private final List<Kept> all = new ArrayList<>();
+    private final List<EpochLog> logs = new ArrayList<>();
+    private final List<Instance> instances = new ArrayList<>();
     private final OverwrittenEntries overwritten = new OverwrittenEntries();
+
+    /** The compactor of the newest log; null if the group runs in memory. */
     private @Nullable LogCompactor present;
+
+    /** The start of the last epoch in the newest log. */
+    private @Nullable EpochBoundary lastEpoch;
+
+    /** The instance of the current epoch; null if it keeps no records, or its bundle is being updated. */
+    private @Nullable Instance current;
+
     private boolean older;
-    private boolean awaited;
     /** Whether the group has changed to a stack in memory, and the log is still on disk. */
     private boolean isObsolete;
 
     /** The prefix of a copy that has to be made before the log is changed; empty if there is none. */
     private volatile String dueCopy = "";
 
-    /** @param snapshotStored runs whenever a snapshot is on disk */
-    public LogStorage(MemberContext context, Runnable snapshotStored) {
+    /** @param epochStored runs whenever a snapshot or the boundary of an epoch is on disk */
+    public LogStorage(MemberContext context, Runnable epochStored) {
         this.context = context;
         this.failing = context.conditions().source(Kind.DISK_FAILING);
-        this.snapshotStored = snapshotStored;
+        this.epochStored = epochStored;
         this.disk =
                 new TimedDisk(context.disk(), context::now, context.counters().fsyncs());
         this.ownerCheck = new OwnerCheck(context, disk);
@@ -103,39 +172,72 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     }
 
     /**
-     * Opens an epoch log for a protocol instance that begins, if it keeps records.
+     * Returns the log of a protocol instance that begins; empty if the instance keeps no records.
      *
      * @param continues whether older epoch logs are still needed by members that have not ended their epochs
      */
-    public Optional<EpochLog> open(ProtocolFactory factory, Settings settings, Protocol protocol, boolean continues) {
-        boolean hasLog = isDurable() || isObsolete;
-        // The stand-in for a protocol that is being updated keeps no records; the next version will.
-        awaited = factory instanceof ProtocolStandIn && isDurable();
-        LogCompactor before = present;
-        present = null;
-        if (before != null) {
-            before.retire();
+    public Optional<RecordLog> open(ResolvedStack stack, EpochBoundary start, Protocol protocol, boolean continues) {
+        current = null;
+        if (stack.factory() instanceof ProtocolStandIn && isDurable()) {
+            // The log stays open for the next version of the protocol.
+            return Optional.empty();
         }
-        isObsolete = hasLog && !awaited && !factory.isDurable(settings);
-        if (awaited || !factory.isDurable(settings)) {
+        boolean isDurable = stack.factory().isDurable(stack.settings());
+        isObsolete = !isDurable && (isObsolete || isDurable());
+        if (isDurable && isContinuedBy(start)) {
+            instances.forEach(past -> past.isSuperseded |= past.epochLog == newestLog());
+            lastEpoch = start;
+            return Optional.of(attach((DurableProtocol) protocol, Optional.of(start)));
+        }
+        if (present != null) {
+            present.retire();
+            present = null;
+        }
+        if (!isDurable) {
             context.environment().dataDirectory().release(context.name());
             return Optional.empty();
         }
-        EpochLog epochLog = new EpochLog(0, folder, this);
-        DurableProtocol durable = (DurableProtocol) protocol;
-        all.add(new Kept(epochLog, durable));
-        present = new LogCompactor(context, disk, epochLog, durable, continues, snapshotStored);
-        return Optional.of(epochLog);
+        begin(new EpochLog(0, folder, this), start, continues);
+        return Optional.of(attach((DurableProtocol) protocol));
     }
 
-    /** Reopens the epoch log of a protocol instance that is recovered from it. */
-    public EpochLog reopen(EpochLogFiles files, long snapshotBytes, DurableProtocol protocol) {
+    /** Whether a durable epoch that starts here would append to the newest log. */
+    public boolean isContinuedBy(EpochBoundary start) {
+        return present != null && !present.isClosed() && lastEpoch != null && start.continues(lastEpoch);
+    }
+
+    /**
+     * Reopens the log from which this node restarts. Call {@link #attach} next.
+     *
+     * @param last the start of the log's last epoch
+     */
+    public void reopen(EpochLogFiles files, long snapshotBytes, EpochBoundary last) {
         EpochLog epochLog = new EpochLog(files.lastGeneration(), folder, this);
         epochLog.resumeAfter(files);
-        all.add(new Kept(epochLog, protocol));
-        present = new LogCompactor(context, disk, epochLog, protocol, false, snapshotStored);
-        present.reserveSpace(snapshotBytes);
-        return epochLog;
+        begin(epochLog, last, false).reserveSpace(snapshotBytes);
+    }
+
+    private LogCompactor begin(EpochLog epochLog, EpochBoundary last, boolean continues) {
+        logs.add(epochLog);
+        lastEpoch = last;
+        present = new LogCompactor(context, disk, epochLog, continues, epochStored);
+        return present;
+    }
+
+    /** Returns the log for the protocol instance of the newest log's last epoch. */
+    public RecordLog attach(DurableProtocol protocol) {
+        return attach(protocol, Optional.empty());
+    }
+
+    private Instance attach(DurableProtocol protocol, Optional<EpochBoundary> boundary) {
+        Instance instance = new Instance(newestLog(), protocol, boundary);
+        instances.add(instance);
+        current = instance;
+        return instance;
+    }
+
+    private EpochLog newestLog() {
+        return Objects.requireNonNull(present, "no log is open").epochLog();
     }
 
     /** See {@link LogCompactor#isOutrun}. */
@@ -151,15 +253,14 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
      */
     @Override
     public boolean hasBegun() {
-        LogCompactor compactor = present;
-        return !awaited && (compactor == null || compactor.epochLog().hasBegun());
+        Instance instance = current;
+        return instance == null ? present == null : instance.epochLog.hasBegun() && instance.boundaryToken == 0;
     }
 
     @Override
     public LogStatus status() {
         LogCompactor compactor = present;
-        boolean isWritten = compactor == null ? !awaited : compactor.epochLog().isWritten() && !isFailing();
-        if (!isWritten) {
+        if (compactor != null && !(hasBegun() && compactor.epochLog().isWritten() && !isFailing())) {
             return LogStatus.UNWRITTEN;
         }
         return isSnapshotOutrun() ? LogStatus.OUTRUN : LogStatus.WRITTEN;
@@ -174,12 +275,12 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     /** Whether the current instance keeps records, or its next version will. */
     @Override
     public boolean isDurable() {
-        return present != null || awaited;
+        return present != null;
     }
 
     /** Whether the instance that is to keep records does not exist yet. */
     public boolean isAwaited() {
-        return awaited;
+        return present != null && current == null;
     }
 
     /** Writes nothing more to the present logs. Their files stay until the first snapshot of another one is stable. */
@@ -187,8 +288,9 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         if (present != null) {
             present.close();
         }
-        all.forEach(kept -> kept.epochLog().close());
-        all.clear();
+        logs.forEach(EpochLog::close);
+        logs.clear();
+        instances.clear();
     }
 
     /** Like {@link #suspend}, and marks the files as {@link LogFiles#ABANDONED}. */
@@ -206,8 +308,9 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
 
     public void burstEnd(GroupSnapshot.Source state, long nowNanos) {
         LogCompactor compactor = present;
-        if (compactor != null) {
-            compactor.burstEnd(state, nowNanos);
+        Instance instance = current;
+        if (compactor != null && instance != null) {
+            compactor.burstEnd(state, instance.protocol, nowNanos);
         }
     }
 
@@ -221,8 +324,8 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
                 disk.forceNames();
             });
         }
-        for (Kept kept : all) {
-            kept.epochLog().tick(nowNanos);
+        for (EpochLog epochLog : logs) {
+            epochLog.tick(nowNanos);
         }
     }
 
@@ -231,13 +334,14 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         return older || isObsolete;
     }
 
-    /** Closes the epoch logs of instances that are gone. Their files stay. */
+    /** Forgets the instances of past epochs, and closes all logs but the newest. Their files stay. */
     public void closeOlder() {
         LogCompactor compactor = present;
-        older = all.removeIf(kept -> {
-            boolean old = compactor == null || kept.epochLog() != compactor.epochLog();
+        instances.removeIf(instance -> instance != current);
+        older |= logs.removeIf(epochLog -> {
+            boolean old = compactor == null || epochLog != compactor.epochLog();
             if (old) {
-                kept.epochLog().close();
+                epochLog.close();
             }
             return old;
         });
@@ -305,6 +409,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     public void close() {
         suspend();
         present = null;
+        current = null;
         context.environment().dataDirectory().release(context.name());
     }
 
@@ -315,7 +420,15 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
 
     @Override
     public void stored(EpochLog epochLog, long token) {
-        protocolOf(epochLog).ifPresent(protocol -> protocol.stored(token, context.now()));
+        Instance instance = current;
+        if (instance != null
+                && instance.epochLog == epochLog
+                && instance.boundaryToken > 0
+                && token >= instance.boundaryToken) {
+            instance.boundaryToken = 0;
+            epochStored.run();
+        }
+        notifyProtocols(epochLog, protocol -> protocol.stored(token, context.now()));
     }
 
     @Override
@@ -331,16 +444,16 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
                     why);
         }
         reportDisk();
-        protocolOf(epochLog).ifPresent(protocol -> protocol.diskFails(why, context.now()));
+        notifyProtocols(epochLog, protocol -> protocol.diskFails(why, context.now()));
     }
 
-    private Optional<DurableProtocol> protocolOf(EpochLog epochLog) {
-        for (Kept kept : all) {
-            if (kept.epochLog() == epochLog) {
-                return Optional.of(kept.protocol());
+    private void notifyProtocols(EpochLog epochLog, Consumer<DurableProtocol> event) {
+        // A protocol may end the member, which clears the list.
+        for (int i = 0; i < instances.size(); i++) {
+            if (instances.get(i).epochLog == epochLog) {
+                event.accept(instances.get(i).protocol);
             }
         }
-        return Optional.empty();
     }
 
     private void reportDisk() {

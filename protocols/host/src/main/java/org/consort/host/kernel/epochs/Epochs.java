@@ -294,6 +294,7 @@ public final class Epochs {
         made.epochLog = open.apply(made.durable());
         current = made;
         made.durable().resume(start, process, nowNanos);
+        made.log().started();
         reportReplicas(made, nowNanos);
     }
 
@@ -327,6 +328,9 @@ public final class Epochs {
             setVoters(VoterSet.NONE);
         }
         epoch.protocol().start(epochStart, nowNanos);
+        if (epoch.epochLog != null) {
+            epoch.epochLog.started();
+        }
         reportReplicas(epoch, nowNanos);
     }
 

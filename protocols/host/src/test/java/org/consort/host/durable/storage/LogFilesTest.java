@@ -9,7 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.ProtocolStack;
+import org.consort.View;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.runtime.JvmDisk;
 import org.consort.spi.Frame;
@@ -21,6 +26,16 @@ import org.junit.jupiter.api.io.TempDir;
 class LogFilesTest {
 
     private static final String FIRST = "000001-000001-000001.log";
+
+    private static final View VIEW = new View(
+            1,
+            1,
+            1,
+            View.Policy.MAJORITY,
+            List.of(),
+            1,
+            List.of(new Member(0, new MemberId("a", 1), Map.of(), Map.of())));
+    private static final EpochBoundary START = new EpochBoundary(1, 1, ProtocolStack.of("quorum"), VIEW);
 
     @TempDir
     private Path folder;
@@ -203,7 +218,7 @@ class LogFilesTest {
         List<String> read = new ArrayList<>();
         EpochLogFiles files = LogFiles.read(disk).orElseThrow();
         SnapshotFile.read(disk, files.snapshotFile(), in -> in.readAllBytes());
-        files.replay((slab, offset, length) -> {
+        files.epochs(START).get(0).replay((slab, offset, length) -> {
             StringBuilder text = new StringBuilder();
             for (int i = 0; i < length; i++) {
                 text.append((char) slab.bytes().get(offset + i));

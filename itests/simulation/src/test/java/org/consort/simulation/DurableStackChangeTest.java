@@ -1,0 +1,117 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.testkit.sim.Application.Process;
+import org.consort.testkit.sim.Fault;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A stack change that keeps the durable protocol continues the log on disk, and writes no snapshot. */
+class DurableStackChangeTest {
+    private static final ProtocolStack DURABLE = ProtocolStack.of("quorum").with("storage", "durable");
+    private static final long FOREVER = 3_600_000;
+
+    enum Change {
+        SETTING(new Fault.ChangeStack("b", DURABLE.with("window.bytes", "65536"))),
+        TRANSPORT(new Fault.ChangeStack("b", DURABLE.over(TransportMigrationSchedules.OTHER))),
+        BUNDLE(new Fault.Replace("b", Fault.Part.PROTOCOL, 20));
+
+        @SuppressWarnings("ImmutableEnumChecker") // Faults are records.
+        final Fault fault;
+
+        Change(Fault fault) {
+            this.fault = fault;
+        }
+    }
+
+    private final List<String> snapshotsBefore = new ArrayList<>();
+
+    private DurableScenario withLogLimit(long bytes) {
+        return new DurableScenario(1, 3)
+                .withExtraTransport(TransportMigrationSchedules.OTHER)
+                .withSetting("storage.log.bytes", String.valueOf(bytes))
+                .pause(200)
+                .check("b", process -> snapshotsBefore.addAll(RestartTest.snapshots(process)));
+    }
+
+    private DurableScenario withoutCompaction() {
+        return withLogLimit(100_000_000);
+    }
+
+    private void assertSameSnapshotInEpoch(long epoch, Process process) {
+        assertEquals(epoch, process.group().epoch());
+        assertEquals(snapshotsBefore, RestartTest.snapshots(process));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_change_does_not_wait_for_a_snapshot_and_survives_a_power_cut(Change change) {
+        DurableScenario scenario = withoutCompaction();
+        for (String node : List.of("a", "b", "c")) {
+            scenario.then(new Fault.SnapshotsSlow(node, 60_000, 1_500), 1);
+        }
+        scenario.then(change.fault, 100)
+                .servesWithin("b", 400)
+                .pause(1_000)
+                .then(new Fault.KillAll(true, 50))
+                .servesWithin("b", 1_500)
+                .check("b", process -> assertSameSnapshotInEpoch(2, process))
+                .run();
+    }
+
+    @Test
+    void a_restart_replays_several_epochs_from_one_snapshot() {
+        DurableScenario scenario = withoutCompaction();
+        for (Change change : Change.values()) {
+            scenario.then(change.fault);
+        }
+        scenario.then(new Fault.KillAll(true, 50))
+                .servesWithin("b", 1_500)
+                .check("b", process -> assertSameSnapshotInEpoch(4, process))
+                .run();
+    }
+
+    @Test
+    void an_excluded_member_keeps_its_state_in_memory_after_a_change() {
+        withoutCompaction()
+                .then(Change.SETTING.fault)
+                .then(new Fault.Split(Set.of("b"), 700), 1_500)
+                .servesWithin("b", 1_000)
+                .check(
+                        "b",
+                        process ->
+                                assertEquals("1", process.group().statistics().get("transfers.incremental.received")))
+                .run();
+    }
+
+    @Test
+    void a_log_that_spans_epochs_is_still_compacted() {
+        withLogLimit(65_536)
+                .then(Change.BUNDLE.fault)
+                .check("b", process -> assertSameSnapshotInEpoch(2, process))
+                .expect("b", "a receipt", group -> group.submit(ByteBuffer.allocate(70_000)), Outcome::isDone)
+                .check("b", process -> assertNotEquals(snapshotsBefore, RestartTest.snapshots(process)))
+                .then(new Fault.KillAll(true, 50))
+                .servesWithin("b", 1_500)
+                .run();
+    }
+
+    @Test
+    void the_next_epoch_does_not_wait_for_a_follower_whose_disk_was_full_at_the_change() {
+        withoutCompaction()
+                .then(new Fault.DiskFull("c", FOREVER), 100)
+                .expect("b", "another stack", group -> group.changeStack(DURABLE), Outcome::isDone)
+                .servesWithin("b", 500)
+                .check("b", process -> assertEquals(2, process.group().epoch()))
+                .run();
+    }
+}
