@@ -14,7 +14,8 @@ import org.consort.spi.Slab;
  *
  * <p>If the next epoch has the same protocol, the host appends its records to the same log, without a snapshot. So
  * before {@link #stop} returns, an instance whose epoch {@linkplain ProtocolContext#isOver is over} must have stored
- * the records from which {@link #resume} delivers all entries of that epoch.
+ * the records from which {@link #resume} delivers all entries of that epoch. A restart reads those records with an
+ * instance that has the settings of that epoch, so a factory must accept all settings that its earlier versions did.
  */
 public interface DurableProtocol extends Protocol {
 

@@ -124,6 +124,23 @@ class ProtocolExceptionTest {
         }
     }
 
+    /** The snapshots of a and b are from the previous epoch, so the lagging node c seems to be ahead of them. */
+    @Test
+    void an_unreadable_log_is_not_replaced_by_the_state_of_a_node_that_lags_in_its_last_epoch() {
+        Run run = new Run(2, "[ab]", "recovered", 0);
+        run.logBytes = 100_000_000;
+        run.correctedMillis = 5_500;
+        run.run(
+                "faulty",
+                at(1_000, new Fault.ChangeStack("b", FAULTY.with("window.bytes", "65536"))),
+                at(1_500, new Fault.Split(Set.of("c"), 1_600)),
+                at(2_900, new Fault.Kill("a", true, Fault.DiskFate.KEPT, 500)),
+                at(2_900, new Fault.Kill("b", true, Fault.DiskFate.KEPT, 500)),
+                force("c", 5_000, Force.IF_BLOCKED),
+                at(6_000, new Fault.KillAll(false, 100)));
+        assertFalse(run.forced.get(0).isDone(), run.forced.toString());
+    }
+
     @Test
     void a_corrected_bundle_recovers_the_log() {
         for (long seed : seeds()) {
@@ -176,6 +193,7 @@ class ProtocolExceptionTest {
         private final Map<String, Process> processes = new HashMap<>();
         private final List<Outcome<?>> forced = new ArrayList<>();
         private String everywhere = "";
+        private long logBytes = 4096;
         private long callsLeft;
         private long correctedMillis = 1_000_000;
         private boolean isCorrected;
@@ -196,7 +214,7 @@ class ProtocolExceptionTest {
         @Override
         public void founded(VirtualClock clock) {
             Process a = processes.get("a");
-            a.after(correctedMillis, () -> isCorrected = true);
+            clock.after(correctedMillis * VirtualClock.MILLI, () -> isCorrected = true);
             a.after(
                     11_000,
                     () -> wasBlockedAfterForce = a.group().status().has(Group.Condition.Kind.PROTOCOL_FAILED)
@@ -225,7 +243,7 @@ class ProtocolExceptionTest {
             ClusterSim.Plan plan = new ClusterSim.Plan(
                     List.of(new QuorumFactory(), new InterceptedProtocol("faulty", new QuorumFactory(), this::call)),
                     List.of(),
-                    Map.of("storage.log.bytes", "4096", "storage.segment.bytes", "4096"),
+                    Map.of("storage.log.bytes", String.valueOf(logBytes), "storage.segment.bytes", "4096"),
                     Optional.of(left -> false));
             List<Schedule.Timed> faults = new ArrayList<>(List.of(commands));
             faults.add(at(400, new Fault.ChangeStack("b", FAULTY)));

@@ -226,6 +226,10 @@ public final class StackChange implements MembershipListener {
 
     @Override
     public void joined(View view) {
+        if (vote.pending().isEmpty()) {
+            // This node may have replayed a proposal before it became a member.
+            pauses.abandoned();
+        }
         viewChanged(view);
     }
 

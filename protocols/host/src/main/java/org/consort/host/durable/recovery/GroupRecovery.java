@@ -97,6 +97,9 @@ public final class GroupRecovery implements MembershipListener {
     private volatile long readDueNanos;
     private boolean isLogUnread;
 
+    /** The last epoch in the log when it was read. The state stays in an earlier epoch if the log is unread. */
+    private long logEpoch;
+
     /** Why the protocol does not run, and what its log has after the state. */
     private String parked = "";
 
@@ -165,9 +168,9 @@ public final class GroupRecovery implements MembershipListener {
     // ---- 2. restore
 
     private void restore(LogReader.Found log) {
-        EpochBoundary head = log.last();
-        if (!context.notes().takeRedirected() && !head.stack().transport().equals(state.mainPath().transport)) {
-            wantedTransport = head.stack().transport();
+        EpochBoundary last = log.last();
+        if (!context.notes().takeRedirected() && !last.stack().transport().equals(state.mainPath().transport)) {
+            wantedTransport = last.stack().transport();
             return;
         }
         context.explain("this node is restoring the state of its models from its log");
@@ -176,12 +179,13 @@ public final class GroupRecovery implements MembershipListener {
                 context.name(),
                 context.self(),
                 storage.disk().where(),
-                Long.toHexString(head.view().line()),
-                head.epoch(),
-                head.lastIndex(),
+                Long.toHexString(last.view().line()),
+                last.epoch(),
+                last.lastIndex(),
                 log.files().bytes());
-        isLogUnread = context.group().isLogUnreadable(head.stack().protocol());
-        boolean hasLaterCopy = retained.logFound(head.view().line(), head.epoch(), head.lastIndex());
+        logEpoch = last.epoch();
+        isLogUnread = context.group().isLogUnreadable(last.stack().protocol());
+        boolean hasLaterCopy = retained.logFound(last.view().line(), last.epoch(), last.lastIndex());
         Optional<LocalSnapshot> own = retained.resumable().filter(copy -> hasLaterCopy);
         Consumer<Throwable> failed =
                 e -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e);
@@ -440,7 +444,7 @@ public final class GroupRecovery implements MembershipListener {
         }
         long backoffNanos =
                 context.group().exclusions().waitNanos(context.self().name(), nowNanos);
-        if (!state.isOnGroupTransport()) {
+        if (!state.isOnGroupTransport() && parked.isEmpty()) {
             return;
         }
         explain(backoffNanos);
@@ -529,7 +533,7 @@ public final class GroupRecovery implements MembershipListener {
     }
 
     private boolean isInLaterEpoch(LogAnnouncement other) {
-        return other.copy().epoch() > state.epoch()
+        return other.copy().epoch() > Math.max(state.epoch(), logEpoch)
                 && other.acceptedIndex() == state.lastIndex()
                 && (hasLog() || !state.stalled().isEmpty());
     }

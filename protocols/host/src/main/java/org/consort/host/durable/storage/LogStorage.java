@@ -92,6 +92,17 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         public long sync() {
             return epochLog.sync();
         }
+
+        /** Syncs from before the boundary say nothing about this instance's records. */
+        void stored(long token) {
+            if (token < boundaryToken) {
+                return;
+            } else if (boundaryToken > 0) {
+                boundaryToken = 0;
+                epochStored.run();
+            }
+            protocol.stored(token, context.now());
+        }
     }
 
     private final MemberContext context;
@@ -420,15 +431,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
 
     @Override
     public void stored(EpochLog epochLog, long token) {
-        Instance instance = current;
-        if (instance != null
-                && instance.epochLog == epochLog
-                && instance.boundaryToken > 0
-                && token >= instance.boundaryToken) {
-            instance.boundaryToken = 0;
-            epochStored.run();
-        }
-        notifyProtocols(epochLog, protocol -> protocol.stored(token, context.now()));
+        forEachInstance(epochLog, instance -> instance.stored(token));
     }
 
     @Override
@@ -444,14 +447,14 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
                     why);
         }
         reportDisk();
-        notifyProtocols(epochLog, protocol -> protocol.diskFails(why, context.now()));
+        forEachInstance(epochLog, instance -> instance.protocol.diskFails(why, context.now()));
     }
 
-    private void notifyProtocols(EpochLog epochLog, Consumer<DurableProtocol> event) {
+    private void forEachInstance(EpochLog epochLog, Consumer<Instance> event) {
         // A protocol may end the member, which clears the list.
         for (int i = 0; i < instances.size(); i++) {
             if (instances.get(i).epochLog == epochLog) {
-                event.accept(instances.get(i).protocol);
+                event.accept(instances.get(i));
             }
         }
     }
