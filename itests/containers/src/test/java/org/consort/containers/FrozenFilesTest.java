@@ -173,7 +173,11 @@ class FrozenFilesTest {
             group.backup(backup).join();
         }
         try (Node node = start(data)) {
-            write(join(node), "entries");
+            Group group = join(node);
+            group.joined().join();
+            // The log and the backup then span two epochs.
+            group.changeStack(group.stack().with("window.bytes", "65536")).join();
+            write(group, "entries");
         }
         try (Disk disk = new JvmDisk(log);
                 OutputStream backup = Files.newOutputStream(release.resolve("backup"))) {

@@ -241,6 +241,8 @@ class BackupCommandsTest {
         stop_all();
 
         run(0, "log", "export", log("old"), "--to", folder.resolve("export"));
+        UnaryOperator<GroupSettings> first = stack;
+        stack = settings -> first.apply(settings).with("quorum.window.bytes", "65537");
         restore(folder.resolve("export"), "new");
 
         assertEquals("last", value(database));

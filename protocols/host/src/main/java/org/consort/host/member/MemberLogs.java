@@ -17,8 +17,8 @@ import org.consort.host.kernel.state.GroupState;
 
 /**
  * Knows which members have their logs on disk. A voter is missing until its heartbeats say so, because it neither votes
- * nor commits before that. After a stack change, the new epoch takes a sync to reach the disk. So a log that has been on disk may be unwritten for one
- * suspicion timeout before its voter is missing again. Group's thread.
+ * nor commits before that. After a stack change, the new epoch takes a sync to reach the disk. So a log that has been
+ * on disk may be unwritten for one suspicion timeout before its voter is missing again. Group's thread.
  */
 final class MemberLogs implements MembershipListener {
 

@@ -28,8 +28,9 @@ import org.consort.spi.protocol.UndeliveredTail;
 
 /**
  * The format of a backup: a line of text; then, as parts of {@link StreamFraming}, the group's name, the
- * {@link BackupLabel}, the snapshot, each later block or view, and an empty part; zeros up to a multiple of 512 bytes;
- * the SHA-256 of all that. {@code etcdctl} requires such an end.
+ * {@link BackupLabel}, the snapshot, each later block or view, an empty part, and the last indexes of the epochs that
+ * end after the snapshot; zeros up to a multiple of 512 bytes; the SHA-256 of all that. {@code etcdctl} requires such
+ * an end.
  */
 public final class BackupFile {
     private static final FileFormat FORMAT = new FileFormat("Consort backup 1\n");
@@ -47,14 +48,27 @@ public final class BackupFile {
      */
     public static void write(SavedState state, Instant now, OutputStream to) throws IOException {
         BackupLabel label = state.label().orElse(new BackupLabel(now, ""));
-        write(state.group(), label, out -> state.snapshot().read(in -> in.transferTo(out)), state.tail(), to);
+        write(
+                state.group(),
+                label,
+                out -> state.snapshot().read(in -> in.transferTo(out)),
+                state.tail(),
+                state.epochEnds(),
+                to);
     }
 
-    static void write(
+    /** Writes a backup that has no entries after its snapshot. */
+    static void write(String group, BackupLabel label, SnapshotFile.Content snapshot, OutputStream to)
+            throws IOException {
+        write(group, label, snapshot, List.of(), List.of(), to);
+    }
+
+    private static void write(
             String group,
             BackupLabel label,
             SnapshotFile.Content snapshot,
             List<UndeliveredTail.Entry> tail,
+            List<Long> epochEnds,
             OutputStream to)
             throws IOException {
         MessageDigest digest = Digests.sha256();
@@ -78,6 +92,8 @@ public final class BackupFile {
             StreamFraming.write(out, TailCodec.write(new ByteWriter(), entry).toBytes());
         }
         StreamFraming.write(out, new byte[0]);
+        StreamFraming.write(
+                out, new ByteWriter().putList(epochEnds, ByteWriter::putLong).toBytes());
         out.flush();
         out.write(new byte[Math.floorMod(-length.get(), SECTOR_BYTES)]);
         out.flush();
@@ -109,7 +125,9 @@ public final class BackupFile {
             for (byte[] part = readPart(in); part.length > 0; part = readPart(in)) {
                 tail.add(TailCodec.read(ByteReader.of(part)));
             }
-            return new SavedState(group, Optional.of(label), snapshot, head, tail, Long.MAX_VALUE);
+            List<Long> epochEnds =
+                    ByteReader.of(readPart(in)).getList(PART_LIMIT_BYTES / Long.BYTES, ByteReader::getCounter);
+            return new SavedState(group, Optional.of(label), snapshot, head, tail, epochEnds, Long.MAX_VALUE);
         } catch (MalformedException e) {
             throw new IOException(
                     file + " can't be decoded: " + e.getMessage() + "; was it written by another version?", e);

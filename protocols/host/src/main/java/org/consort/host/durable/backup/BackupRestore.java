@@ -2,7 +2,6 @@ package org.consort.host.durable.backup;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.durable.storage.LogFiles;
@@ -72,14 +71,7 @@ public final class BackupRestore {
             fail(refusal.get());
             return;
         }
-        // The entries may include stack changes, and models keep the epochs of receipts in their state.
-        AtomicLong epoch = new AtomicLong(old.epoch());
-        saved.replay(
-                (block, index) -> {
-                    state.replay(block, index, epoch.get());
-                    state.vote().takeDecided().ifPresent(change -> epoch.incrementAndGet());
-                },
-                state::replay);
+        saved.replay(state::replay, state::replay);
         state.vote().forget();
         long line = context.environment().timeBasedId();
         // Revisions and fencing tokens continue from the time of the line.

@@ -3,7 +3,6 @@ package org.consort.host.durable.backup;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -98,7 +97,7 @@ public final class LiveBackup {
         context.executors().workers().execute(() -> {
             Outcome<Receipt> outcome = new Outcome.Done<>(at, at);
             try {
-                BackupFile.write(context.name(), label, snapshot::writeTo, List.of(), watched);
+                BackupFile.write(context.name(), label, snapshot::writeTo, watched);
             } catch (IOException | RuntimeException | Error e) {
                 snapshot.discard();
                 outcome = failure(e);

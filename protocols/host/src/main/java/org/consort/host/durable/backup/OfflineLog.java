@@ -57,6 +57,7 @@ public final class OfflineLog {
         EpochLogFiles files = log.get();
         GroupSnapshot.Head head = SnapshotFile.read(disk, files.snapshotFile(), GroupSnapshot::readHead);
         List<UndeliveredTail.Entry> tail = new ArrayList<>();
+        List<Long> epochEnds = new ArrayList<>();
         long committedIndex = head.lastIndex();
         try {
             List<EpochRecords> epochs = files.epochs(EpochBoundary.of(head));
@@ -64,6 +65,7 @@ public final class OfflineLog {
                 Optional<EpochBoundary> next =
                         i + 1 < epochs.size() ? Optional.of(epochs.get(i + 1).start()) : Optional.empty();
                 committedIndex = readEpoch(epochs.get(i), next, tail);
+                next.ifPresent(boundary -> epochEnds.add(boundary.lastIndex()));
             }
         } catch (MalformedException e) {
             throw new IOException(
@@ -74,7 +76,13 @@ public final class OfflineLog {
         tail.removeIf(entry -> entry instanceof UndeliveredTail.Ordered ordered
                 && ordered.block().level() != Delivery.ATOMIC);
         return new SavedState(
-                group, Optional.empty(), use -> SnapshotFile.read(disk, files.snapshotFile(), use), head, tail, committedIndex);
+                group,
+                Optional.empty(),
+                use -> SnapshotFile.read(disk, files.snapshotFile(), use),
+                head,
+                tail,
+                epochEnds,
+                committedIndex);
     }
 
     /**

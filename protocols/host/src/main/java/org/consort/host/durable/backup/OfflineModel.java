@@ -69,7 +69,7 @@ public final class OfflineModel {
         applier.adoptTables(ByteReader.of(head.tables()));
         applier.reassembler().restore(head.partials());
         applier.begin(head.view(), head.lastIndex());
-        saved.replay((block, index) -> applier.deliver(block, index, head.epoch()), applier::install);
+        saved.replay(applier::deliver, applier::install);
         check(applier.levels().only(factory.name()), machines);
         return type.cast(model.api());
     }

@@ -5,7 +5,6 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.consort.Member;
 import org.consort.View;
@@ -25,6 +24,7 @@ import org.consort.spi.protocol.UndeliveredTail;
  * @param snapshot in the format of {@link GroupSnapshot}; its checksum has been verified
  * @param head of the snapshot
  * @param tail atomic blocks and views
+ * @param epochEnds the last index of each epoch that ends after the snapshot, in order
  * @param committedIndex later entries may or may not have been committed
  */
 public record SavedState(
@@ -33,7 +33,13 @@ public record SavedState(
         Source snapshot,
         GroupSnapshot.Head head,
         List<UndeliveredTail.Entry> tail,
+        List<Long> epochEnds,
         long committedIndex) {
+
+    /** Receives the blocks of the tail. */
+    interface BlockConsumer {
+        void accept(Block block, long firstIndex, long epoch);
+    }
 
     /** Bytes that can be read several times. */
     public interface Source {
@@ -67,7 +73,7 @@ public record SavedState(
             }
             left -= entry.indexes();
         }
-        return new SavedState(group, label, snapshot, head, kept, committedIndex);
+        return new SavedState(group, label, snapshot, head, kept, epochEnds, committedIndex);
     }
 
     private static Block prefix(Block block, int entries) {
@@ -78,12 +84,16 @@ public record SavedState(
         return new Block(block.origin(), block.level(), entries, block.slab(), block.offset(), length);
     }
 
-    /** Hands out the tail in order: each block with its first index, and each view. */
-    void replay(BiConsumer<Block, Long> blocks, Consumer<View> views) {
+    /** Hands out the tail in order: each block with its first index and its epoch, and each view. */
+    void replay(BlockConsumer blocks, Consumer<View> views) {
         long index = head.lastIndex() + 1;
+        int endedEpochs = 0;
         for (UndeliveredTail.Entry entry : tail) {
+            while (endedEpochs < epochEnds.size() && epochEnds.get(endedEpochs) < index) {
+                endedEpochs++;
+            }
             if (entry instanceof UndeliveredTail.Ordered ordered) {
-                blocks.accept(ordered.block(), index);
+                blocks.accept(ordered.block(), index, head.epoch() + endedEpochs);
             } else if (entry instanceof UndeliveredTail.Entered entered) {
                 views.accept(entered.view());
             }
@@ -100,7 +110,7 @@ public record SavedState(
                     + part.transferTo(OutputStream.nullOutputStream()));
         }));
         formatter.addSenders(head.view());
-        replay((block, first) -> formatter.format(block, first, (line, payload) -> lines.accept(line)), view -> {
+        replay((block, first, epoch) -> formatter.format(block, first, (line, payload) -> lines.accept(line)), view -> {
             formatter.addSenders(view);
             lines.accept(view.index() + " view members="
                     + view.members().stream().map(Member::name).toList());

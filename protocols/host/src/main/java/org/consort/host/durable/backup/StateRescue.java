@@ -262,11 +262,7 @@ public final class StateRescue {
         try (Disk folder = new JvmDisk(directory)) {
             try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
                 BackupFile.write(
-                        group,
-                        label,
-                        GroupSnapshot.ofSpools(head, models)::writeTo,
-                        List.of(),
-                        Channels.newOutputStream(channel));
+                        group, label, GroupSnapshot.ofSpools(head, models)::writeTo, Channels.newOutputStream(channel));
                 channel.force(true);
             }
             Files.move(temporary, file);

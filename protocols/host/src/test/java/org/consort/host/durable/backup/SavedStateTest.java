@@ -36,10 +36,11 @@ class SavedStateTest {
                 List.of(new Member(0, new MemberId("a", 1), Map.of(), Map.of())));
         GroupSnapshot.Head head =
                 new GroupSnapshot.Head(1, 10, ProtocolStack.of("quorum"), view, new byte[0], new byte[0], List.of());
-        SavedState all = new SavedState("g", Optional.empty(), use -> {}, head, List.of(three, three, three), 19);
+        SavedState all =
+                new SavedState("g", Optional.empty(), use -> {}, head, List.of(three, three, three), List.of(), 19);
 
         List<Integer> lengths = new ArrayList<>();
-        all.until(15).replay((block, index) -> lengths.add(block.length()), next -> {});
+        all.until(15).replay((block, index, epoch) -> lengths.add(block.length()), next -> {});
 
         assertEquals(List.of(3 * Entries.HEADER, 2 * Entries.HEADER), lengths);
         assertEquals(15, all.until(15).lastIndex());
