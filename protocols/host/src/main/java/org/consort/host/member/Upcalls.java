@@ -194,7 +194,9 @@ final class Upcalls implements Parts.Calls {
 
     @Override
     public Optional<RecordLog> openLog(ResolvedStack on, Protocol protocol, boolean continues) {
-        return parts().storage.open(on, EpochBoundary.of(parts().state), protocol, continues);
+        return parts().storage
+                .open(on, EpochBoundary.of(parts().state), protocol, continues)
+                .map(RecordLog.class::cast);
     }
 
     @Override

@@ -26,12 +26,12 @@ import org.consort.host.durable.storage.EntryFormatter;
 import org.consort.host.durable.storage.EpochBoundary;
 import org.consort.host.durable.storage.EpochLog;
 import org.consort.host.durable.storage.EpochRecords;
+import org.consort.host.durable.storage.InstanceLog;
 import org.consort.host.durable.storage.LogStorage;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.context.Phase;
-import org.consort.host.kernel.epochs.RecordLog;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.membership.PeerLinks;
@@ -40,7 +40,6 @@ import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.state.GroupState;
-import org.consort.spi.Frame;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
@@ -69,17 +68,6 @@ public final class GroupRecovery implements MembershipListener {
 
     /** For how many suspicion timeouts a node looks for the group on another transport than its log names. */
     private static final int REDIRECT_FACTOR = 4;
-
-    /** The log of an instance that only delivers an epoch that has ended. It gets no frames, and promises nothing. */
-    private static final RecordLog READ_ONLY = new RecordLog() {
-        @Override
-        public void store(Frame record) {}
-
-        @Override
-        public long sync() {
-            return 1;
-        }
-    };
 
     private final MemberContext context;
     private final GroupState state;
@@ -272,7 +260,7 @@ public final class GroupRecovery implements MembershipListener {
             return;
         }
         resume(last.start().view(), last.start().lastIndex(), protocol -> {
-            RecordLog reopened = storage.attach(protocol);
+            InstanceLog reopened = storage.attach(protocol);
             if (hasProtocolFailed()) {
                 storage.suspend();
             }
@@ -284,7 +272,7 @@ public final class GroupRecovery implements MembershipListener {
     private void replayEnded(EpochRecords epoch, EpochBoundary next) {
         resume(epoch.start().view(), epoch.start().lastIndex(), protocol -> {
             epoch.replay(protocol::recovered);
-            return READ_ONLY;
+            return storage.attachEnded(protocol);
         });
         if (context.hasEnded()) {
             return;
@@ -300,7 +288,7 @@ public final class GroupRecovery implements MembershipListener {
         parkedTail = new UndeliveredTail(tail.progress(), GroupState.copyLogEntries(tail));
     }
 
-    private void resume(View view, long lastIndex, Function<DurableProtocol, RecordLog> open) {
+    private void resume(View view, long lastIndex, Function<DurableProtocol, InstanceLog> open) {
         replayedIndex = lastIndex;
         viewNanos = context.now();
         membership.resumeProtocol(

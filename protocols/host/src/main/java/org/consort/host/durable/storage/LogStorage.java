@@ -12,15 +12,12 @@ import org.consort.Group.Condition.Kind;
 import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.metrics.TimedDisk;
 import org.consort.host.base.runtime.Disk;
-import org.consort.host.base.runtime.InvariantViolation;
 import org.consort.host.base.wire.LogStatus;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.epochs.LogStore;
-import org.consort.host.kernel.epochs.RecordLog;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.modules.ResolvedStack;
-import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.Protocol;
@@ -39,72 +36,6 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogStorage.class);
 
-    /** A protocol instance, and its access to a log. */
-    private final class Instance implements RecordLog {
-        final EpochLog epochLog;
-        final DurableProtocol protocol;
-
-        /** Present if the instance appends to the log of the previous epoch. */
-        final Optional<EpochBoundary> boundary;
-
-        /** The token of the sync that makes the boundary stable; 0 if the boundary is stable, or there is none. */
-        long boundaryToken;
-
-        boolean isSuperseded;
-
-        Instance(EpochLog epochLog, DurableProtocol protocol, Optional<EpochBoundary> boundary) {
-            this.epochLog = epochLog;
-            this.protocol = protocol;
-            this.boundary = boundary;
-        }
-
-        @Override
-        public void started() {
-            if (boundary.isEmpty()) {
-                return;
-            }
-            // These records share a batch, so a restart finds all of them or none.
-            epochLog.beginEpoch(boundary.get());
-            InvariantViolation.check(
-                    protocol.checkpoint(),
-                    "the protocol has stored no checkpoint at the start of epoch %d, after index %d",
-                    boundary.get().epoch(),
-                    boundary.get().lastIndex());
-            boundaryToken = epochLog.sync();
-            if (!epochLog.error().isEmpty()) {
-                protocol.diskFails(epochLog.error(), context.now());
-            }
-        }
-
-        /**
-         * An instance of a past epoch still answers the members that have not ended that epoch. Its records are dropped
-         * once a later epoch has begun in the same log: its next sync makes the boundary stable, and a restart never
-         * takes part in an epoch before the last boundary.
-         */
-        @Override
-        public void store(Frame record) {
-            if (!isSuperseded) {
-                epochLog.store(record);
-            }
-        }
-
-        @Override
-        public long sync() {
-            return epochLog.sync();
-        }
-
-        /** Syncs from before the boundary say nothing about this instance's records. */
-        void stored(long token) {
-            if (token < boundaryToken) {
-                return;
-            } else if (boundaryToken > 0) {
-                boundaryToken = 0;
-                epochStored.run();
-            }
-            protocol.stored(token, context.now());
-        }
-    }
-
     private final MemberContext context;
     private final Conditions.Source failing;
     private final Runnable epochStored;
@@ -112,7 +43,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     private final OwnerCheck ownerCheck;
     private final EpochLog.LogFolder folder;
     private final List<EpochLog> logs = new ArrayList<>();
-    private final List<Instance> instances = new ArrayList<>();
+    private final List<InstanceLog> instances = new ArrayList<>();
     private final OverwrittenEntries overwritten = new OverwrittenEntries();
 
     /** The compactor of the newest log; null if the group runs in memory. */
@@ -122,7 +53,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     private @Nullable EpochBoundary lastEpoch;
 
     /** The instance of the current epoch; null if it keeps no records, or its bundle is being updated. */
-    private @Nullable Instance current;
+    private @Nullable InstanceLog current;
 
     private boolean older;
     /** Whether the group has changed to a stack in memory, and the log is still on disk. */
@@ -187,7 +118,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
      *
      * @param continues whether older epoch logs are still needed by members that have not ended their epochs
      */
-    public Optional<RecordLog> open(ResolvedStack stack, EpochBoundary start, Protocol protocol, boolean continues) {
+    public Optional<InstanceLog> open(ResolvedStack stack, EpochBoundary start, Protocol protocol, boolean continues) {
         current = null;
         if (stack.factory() instanceof ProtocolStandIn && isDurable()) {
             // The log stays open for the next version of the protocol.
@@ -196,7 +127,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         boolean isDurable = stack.factory().isDurable(stack.settings());
         isObsolete = !isDurable && (isObsolete || isDurable());
         if (isDurable && isContinuedBy(start)) {
-            instances.forEach(past -> past.isSuperseded |= past.epochLog == newestLog());
+            forEachInstance(newestLog(), InstanceLog::supersede);
             lastEpoch = start;
             return Optional.of(attach((DurableProtocol) protocol, Optional.of(start)));
         }
@@ -236,12 +167,19 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     }
 
     /** Returns the log for the protocol instance of the newest log's last epoch. */
-    public RecordLog attach(DurableProtocol protocol) {
+    public InstanceLog attach(DurableProtocol protocol) {
         return attach(protocol, Optional.empty());
     }
 
-    private Instance attach(DurableProtocol protocol, Optional<EpochBoundary> boundary) {
-        Instance instance = new Instance(newestLog(), protocol, boundary);
+    /** Returns the log for an instance that only delivers an epoch that has ended. Nothing becomes stable for it. */
+    public InstanceLog attachEnded(DurableProtocol protocol) {
+        InstanceLog ended = new InstanceLog(newestLog(), protocol, context::now, Optional.empty());
+        ended.supersede();
+        return ended;
+    }
+
+    private InstanceLog attach(DurableProtocol protocol, Optional<EpochBoundary> boundary) {
+        InstanceLog instance = new InstanceLog(newestLog(), protocol, context::now, boundary);
         instances.add(instance);
         current = instance;
         return instance;
@@ -264,8 +202,8 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
      */
     @Override
     public boolean hasBegun() {
-        Instance instance = current;
-        return instance == null ? present == null : instance.epochLog.hasBegun() && instance.boundaryToken == 0;
+        InstanceLog instance = current;
+        return instance == null ? present == null : instance.hasBegun();
     }
 
     @Override
@@ -319,9 +257,9 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
 
     public void burstEnd(GroupSnapshot.Source state, long nowNanos) {
         LogCompactor compactor = present;
-        Instance instance = current;
+        InstanceLog instance = current;
         if (compactor != null && instance != null) {
-            compactor.burstEnd(state, instance.protocol, nowNanos);
+            compactor.burstEnd(state, instance.protocol(), nowNanos);
         }
     }
 
@@ -431,7 +369,11 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
 
     @Override
     public void stored(EpochLog epochLog, long token) {
+        boolean hadBegun = hasBegun();
         forEachInstance(epochLog, instance -> instance.stored(token));
+        if (!hadBegun && hasBegun() && !context.hasEnded()) {
+            epochStored.run();
+        }
     }
 
     @Override
@@ -447,13 +389,13 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
                     why);
         }
         reportDisk();
-        forEachInstance(epochLog, instance -> instance.protocol.diskFails(why, context.now()));
+        forEachInstance(epochLog, instance -> instance.diskFails(why));
     }
 
-    private void forEachInstance(EpochLog epochLog, Consumer<Instance> event) {
+    private void forEachInstance(EpochLog epochLog, Consumer<InstanceLog> event) {
         // A protocol may end the member, which clears the list.
         for (int i = 0; i < instances.size(); i++) {
-            if (instances.get(i).epochLog == epochLog) {
+            if (instances.get(i).uses(epochLog)) {
                 event.accept(instances.get(i));
             }
         }
