@@ -47,7 +47,7 @@ public final class BackupFile {
      * @param now the time of the backup, unless the state is from a backup itself and keeps its label
      */
     public static void write(SavedState state, Instant now, OutputStream to) throws IOException {
-        BackupLabel label = state.label().orElse(new BackupLabel(now, ""));
+        BackupLabel label = state.label().orElse(new BackupLabel(now, true, ""));
         write(
                 state.group(),
                 label,

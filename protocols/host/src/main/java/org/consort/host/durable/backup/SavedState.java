@@ -73,7 +73,9 @@ public record SavedState(
             }
             left -= entry.indexes();
         }
-        return new SavedState(group, label, snapshot, head, kept, epochEnds, committedIndex);
+        Optional<BackupLabel> cut =
+                label.map(whole -> index < lastIndex() ? whole.lacking("the entries after index " + index) : whole);
+        return new SavedState(group, cut, snapshot, head, kept, epochEnds, committedIndex);
     }
 
     private static Block prefix(Block block, int entries) {
