@@ -36,6 +36,7 @@ final class ContainerHealth {
             Group.Condition.Kind.ENTRIES_OVERWRITTEN,
             Group.Condition.Kind.MODEL_DEGRADED,
             Group.Condition.Kind.NOT_VOTING,
+            Group.Condition.Kind.SECURITY_TRANSITION,
             Group.Condition.Kind.VOTER_MISSING,
             Group.Condition.Kind.STORE_NEARLY_FULL);
 

@@ -24,9 +24,13 @@ record Groups(List<Group> all) {
     }
 
     private static boolean isInService(Group.Status status) {
-        return status.state() == Group.State.ACTIVE
-                ? status.isReady()
-                : status.view().isPresent() && status.areModelsReady();
+        if (status.state() == Group.State.ACTIVE) {
+            return status.isReady();
+        }
+        // A durable group runs without the vote of a node that is rejoining.
+        boolean isOutsideDurableGroup =
+                status.state() == Group.State.JOINING && !status.voters().isEmpty();
+        return status.view().isPresent() && status.areModelsReady() && !isOutsideDurableGroup;
     }
 
     Optional<Group> find(String name) {

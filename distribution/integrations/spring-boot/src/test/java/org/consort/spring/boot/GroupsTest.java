@@ -11,6 +11,7 @@ import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.VoterId;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,13 +27,25 @@ class GroupsTest {
     })
     void an_instance_is_out_of_service_until_its_models_serve_and_its_vote_counts(
             Group.Condition.Kind kind, String health) {
+        assertEquals(health, health(Group.State.ACTIVE, List.of(), kind));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"JOINING, true, OUT_OF_SERVICE", "BLOCKED, true, UP", "JOINING, false, UP"})
+    void an_instance_is_out_of_service_while_it_rejoins_a_durable_group(
+            Group.State state, boolean isDurable, String health) {
+        List<VoterId> voters = isDurable ? List.of(new VoterId("a", 1)) : List.of();
+        assertEquals(health, health(state, voters, Group.Condition.Kind.UNAVAILABLE));
+    }
+
+    private static String health(Group.State state, List<VoterId> voters, Group.Condition.Kind kind) {
         Member member = new Member(0, new MemberId("a", 1), Map.of(), Map.of());
         View view = new View(1, 1, 0, View.Policy.MAJORITY, List.of(), 1, List.of(member));
         Group.Status status = new Group.Status(
-                Group.State.ACTIVE,
+                state,
                 Optional.of(view),
                 Optional.empty(),
-                List.of(),
+                voters,
                 List.of(),
                 List.of(),
                 List.of(new Group.Condition(kind, "planted")),
@@ -44,7 +57,6 @@ class GroupsTest {
                 Group.class.getClassLoader(),
                 new Class<?>[] {Group.class},
                 (self, method, arguments) -> method.getName().equals("status") ? status : status.state());
-
-        assertEquals(health, new Groups(List.of(group)).status());
+        return new Groups(List.of(group)).status();
     }
 }
