@@ -181,7 +181,9 @@ class FrozenFramesTest {
         List<String> names = List.of("b", "c");
         return List.of(
                 new Sample<>(
-                        new Heartbeat(active, true, 20, 21, LogStatus.UNWRITTEN), Heartbeat::read, Heartbeat::write),
+                        new Heartbeat(active, true, 20, 21, LogStatus.UNWRITTEN, 22),
+                        Heartbeat::read,
+                        Heartbeat::write),
                 new Sample<>(
                         new JoinRequest(
                                 member,

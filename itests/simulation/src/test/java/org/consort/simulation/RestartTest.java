@@ -132,7 +132,7 @@ class RestartTest {
                 .run();
     }
 
-    /** The leader a is cut off under load and killed. It returns after the other two have continued. */
+    /** The leader a is cut off under load and killed. The other two continue without it. */
     private static DurableScenario leaderIsOverwritten(boolean doesAnotherRestart, boolean needsSnapshot) {
         DurableScenario scenario = withoutCompaction(1)
                 .withLoadEvery(20)
@@ -146,13 +146,15 @@ class RestartTest {
         if (needsSnapshot) {
             scenario.then(new Fault.ChangeStack("c", DURABLE));
         }
-        return scenario.start("a").servesWithin("a", 500);
+        return scenario;
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void entries_that_are_overwritten_after_a_change_of_the_leader_are_no_warning(boolean needsSnapshot) {
         leaderIsOverwritten(false, needsSnapshot)
+                .start("a")
+                .servesWithin("a", 500)
                 .check("a", process -> assertTrue(process.files().containsKey("overwritten-000000001")))
                 .has("a", Group.Status::isHealthy)
                 // The decision is final.
@@ -161,10 +163,36 @@ class RestartTest {
                 .run();
     }
 
+    @Test
+    void entries_that_are_overwritten_after_a_partition_are_no_warning_although_two_voters_rejoin() {
+        new DurableScenario(2, 5)
+                .withSetting("storage.log.bytes", "100000000")
+                .withLoadEvery(20)
+                .pause(300)
+                .then(new Fault.Split(Set.of("a", "b"), 1_000), 2_500)
+                .check("a", process -> assertTrue(process.files().containsKey("overwritten-000000001")))
+                .has("a", Group.Status::isHealthy)
+                .has("b", Group.Status::isHealthy)
+                .run();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void overwritten_entries_are_a_warning_even_if_the_restarted_voter_is_gone_again(boolean needsSnapshot) {
+        leaderIsOverwritten(true, needsSnapshot)
+                .then(new Fault.Leave("b"))
+                .start("a")
+                .pause(500)
+                .has("a", status -> status.has(Kind.ENTRIES_OVERWRITTEN))
+                .run();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void overwritten_entries_are_a_lasting_warning_if_another_voter_has_restarted(boolean needsSnapshot) {
         leaderIsOverwritten(true, needsSnapshot)
+                .start("a")
+                .servesWithin("a", 500)
                 .has("a", status -> status.has(Kind.ENTRIES_OVERWRITTEN) && status.isReady())
                 .then(new Fault.Kill("a", true, Fault.DiskFate.KEPT, 10))
                 .check(
@@ -235,6 +263,32 @@ class RestartTest {
                 .pause(2_000)
                 .has("c", Group.Status::isHealthy)
                 .run();
+    }
+
+    @Test
+    void a_restarted_follower_whose_disk_is_as_slow_as_the_others_stays_in_the_group() {
+        DurableScenario scenario = new DurableScenario(1, 3)
+                .withHeap(4 << 20)
+                .withSetting("quorum.window.bytes", "32768")
+                .withSetting("quorum.log.bytes", "262144")
+                .withSetting("storage.log.bytes", "524288")
+                .withSetting("storage.segment.bytes", "262144")
+                .withLoadEvery(500);
+        NODES.forEach(node -> scenario.then(new Fault.SnapshotsSlow(node, 1_200, FOREVER), 1));
+        scenario.check("a", process -> writeSteadily(process, 450))
+                .pause(3_000)
+                .then(new Fault.Leave("c"), 1_500)
+                .then(new Fault.Join("c"), 4_000)
+                .check("c", process -> assertEquals("0", statistic(process, "rejoins")))
+                .has("c", Group.Status::isReady)
+                .run();
+    }
+
+    private static void writeSteadily(Process process, int writes) {
+        if (writes > 0) {
+            Outcome.of(process.group().submit(ByteBuffer.allocate(16 << 10)));
+            process.after(20, () -> writeSteadily(process, writes - 1));
+        }
     }
 
     @Test

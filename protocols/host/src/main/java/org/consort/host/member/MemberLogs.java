@@ -3,6 +3,7 @@ package org.consort.host.member;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.VoterId;
@@ -23,9 +24,9 @@ import org.consort.host.kernel.state.GroupState;
 final class MemberLogs implements MembershipListener {
 
     /** @param countsUntilNanos when the member's vote stops counting */
-    private record Report(LogStatus status, long countsUntilNanos) {}
+    private record Report(LogStatus status, long countsUntilNanos, long snapshotNanos) {}
 
-    private static final Report NONE = new Report(LogStatus.UNWRITTEN, Long.MIN_VALUE);
+    private static final Report NONE = new Report(LogStatus.UNWRITTEN, Long.MIN_VALUE, 0);
 
     private final MemberContext context;
     private final GroupState state;
@@ -45,7 +46,7 @@ final class MemberLogs implements MembershipListener {
     /** The sender may enter this node's view only later, and this node may not be a member yet. */
     void onHeartbeat(MemberId from, Heartbeat heartbeat, long nowNanos) {
         if (heartbeat.copy().isMember()) {
-            update(from, heartbeat.log(), nowNanos);
+            update(from, heartbeat.log(), TimeUnit.MILLISECONDS.toNanos(heartbeat.snapshotMillis()), nowNanos);
         }
     }
 
@@ -64,20 +65,24 @@ final class MemberLogs implements MembershipListener {
 
     /** At every tick of a member. */
     void tick(long nowNanos) {
-        if (update(context.self(), storage.status(), nowNanos) && state.isDurable()) {
+        if (update(context.self(), storage.status(), 0, nowNanos) && state.isDurable()) {
             heartbeats.sendNow();
         }
     }
 
     /** Returns true if the status has changed. */
-    private boolean update(MemberId member, LogStatus status, long nowNanos) {
+    private boolean update(MemberId member, LogStatus status, long snapshotNanos, long nowNanos) {
         Report last = reports.getOrDefault(member, NONE);
         if (status == last.status()) {
+            reports.replace(member, new Report(status, last.countsUntilNanos(), snapshotNanos));
             return false;
         }
         reports.keySet().removeIf(id -> !id.equals(context.self()) && peers.find(id) == null);
         long graceNanos = context.settings().timing().suspicionNanos();
-        reports.put(member, new Report(status, status == LogStatus.UNWRITTEN ? nowNanos + graceNanos : Long.MAX_VALUE));
+        reports.put(
+                member,
+                new Report(
+                        status, status == LogStatus.UNWRITTEN ? nowNanos + graceNanos : Long.MAX_VALUE, snapshotNanos));
         return true;
     }
 
@@ -88,12 +93,17 @@ final class MemberLogs implements MembershipListener {
                 .toList();
     }
 
-    /** Whether a majority of the voters, without this member, is in reach and keeps up with the writes. */
-    boolean doOthersKeepUp() {
+    /**
+     * Whether a majority of the voters, without this member, is in reach and keeps up with the writes.
+     *
+     * @param snapshotLimitNanos a voter counts only if its last snapshot took no longer than this
+     */
+    boolean doOthersKeepUp(long snapshotLimitNanos) {
         List<VoterId> voters = state.voters().ids();
         long others = peers.members().stream()
                 .filter(peer -> !peer.isGone() && !peer.isSuspected())
                 .filter(peer -> reports.getOrDefault(peer.id, NONE).status() == LogStatus.WRITTEN)
+                .filter(peer -> reports.getOrDefault(peer.id, NONE).snapshotNanos() <= snapshotLimitNanos)
                 .flatMap(peer -> state.view().member(peer.id.name()).stream())
                 .filter(member -> voters.contains(VoterId.of(member)))
                 .count();

@@ -17,6 +17,12 @@ final class SlowFollower {
     private static final String WHY =
             "the group writes faster than this node's disk can take a snapshot, so the others continue without it";
 
+    /**
+     * A follower is slow only if its snapshot takes this many times as long as the last snapshots of the others. A
+     * follower with an equal disk may just compact at another time, and the state may have doubled since.
+     */
+    private static final int SLOWNESS_FACTOR = 4;
+
     private final MemberContext context;
     private final GroupState state;
     private final LogStorage storage;
@@ -32,15 +38,14 @@ final class SlowFollower {
 
     /** At every tick of a member. It may end the member. */
     void tick(long nowNanos) {
-        if (!storage.isSnapshotOutrun() || !isDispensable()) {
+        if (!storage.isSnapshotOutrun()) {
             dueNanos = Long.MAX_VALUE;
             return;
         }
-        // All members compact their logs at about the same time. One whose vote counts waits, because it may be only a
-        // little slower, or the others may be about to report that they are outrun too.
+        // A member whose vote counts waits, because the others may be about to report that they are outrun too.
         long patienceNanos = storage.hasBegun() ? context.settings().timing().suspicionNanos() : 0;
         dueNanos = Math.min(dueNanos, nowNanos + patienceNanos);
-        if (nowNanos >= dueNanos) {
+        if (nowNanos >= dueNanos && isDispensable()) {
             LOG.warn("CONSORT-H417 group={} member={} {}", context.name(), context.self(), WHY);
             context.finish(End.MUST_REJOIN, WHY);
         }
@@ -52,6 +57,6 @@ final class SlowFollower {
                         .leader(state.view())
                         .filter(leader -> !leader.equals(context.self()))
                         .isPresent()
-                && logs.doOthersKeepUp();
+                && logs.doOthersKeepUp(storage.runningSnapshotNanos() / SLOWNESS_FACTOR);
     }
 }

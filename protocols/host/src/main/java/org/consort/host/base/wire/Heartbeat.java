@@ -13,13 +13,19 @@ import org.consort.spi.MalformedException;
  *     not heard from it on this line
  * @param receiversDigest identifies, by the sender's history, all views up to that one; 0 if the sender does not know
  *     it
- * @param log that of the sender
+ * @param log the status of the sender's log
+ * @param snapshotMillis how long the sender's last snapshot took to reach the disk; 0 if it has written none
  */
 public record Heartbeat(
-        StateCopy copy, boolean receiverIsMember, long receiversNumber, long receiversDigest, LogStatus log) {
+        StateCopy copy,
+        boolean receiverIsMember,
+        long receiversNumber,
+        long receiversDigest,
+        LogStatus log,
+        int snapshotMillis) {
 
     /** The heartbeat of a node that is not a member. */
-    public static final Heartbeat OF_JOINER = new Heartbeat(StateCopy.NONE, false, 0, 0, LogStatus.UNWRITTEN);
+    public static final Heartbeat OF_JOINER = new Heartbeat(StateCopy.NONE, false, 0, 0, LogStatus.UNWRITTEN, 0);
 
     public long line() {
         return copy.line();
@@ -40,19 +46,20 @@ public record Heartbeat(
                 .putFlag(receiverIsMember)
                 .putLong(receiversNumber)
                 .putLong(receiversDigest)
-                .putByte(log.ordinal());
+                .putByte(log.ordinal())
+                .putInt(snapshotMillis);
     }
 
     public static Heartbeat read(ByteReader in) {
-        Heartbeat read = new Heartbeat(StateCopy.read(in), in.getFlag(), in.getLong(), in.getLong(), readLog(in));
+        Heartbeat read = new Heartbeat(
+                StateCopy.read(in),
+                in.getFlag(),
+                in.getLong(),
+                in.getLong(),
+                in.getEnum(LogStatus.values()),
+                in.getInt(0, Integer.MAX_VALUE));
         in.check(read.copy.isMember() == read.copy.side().isPresent(), "only the heartbeat of a member has a view");
         in.atEnd();
         return read;
-    }
-
-    private static LogStatus readLog(ByteReader in) {
-        int status = in.getByte();
-        in.check(status < LogStatus.values().length, "an unknown status of a log");
-        return LogStatus.values()[status];
     }
 }

@@ -455,6 +455,7 @@ public final class GroupRecovery implements MembershipListener {
                         context.conditions().message(Condition.Kind.DISK_FAILING),
                         parked,
                         context.executors().callbacks().lag() ? "it waits for the application's callbacks" : "",
+                        state.isLogTooLong() ? "it waits until its disk has written a snapshot" : "",
                         state.stalled() + replicas.forceAdvice())
                 .filter(text -> !text.isEmpty())
                 .findFirst()
@@ -494,6 +495,7 @@ public final class GroupRecovery implements MembershipListener {
     /** The protocol has installed a view, and this node is not a member yet. */
     public void installed(View view) {
         viewNanos = context.now();
+        overwriteWarning.replayed(view);
         if (!view.contains(context.self())) {
             state.replay(view);
         } else if (trustedSource().isPresent()) {
@@ -604,7 +606,7 @@ public final class GroupRecovery implements MembershipListener {
             if (entry instanceof UndeliveredTail.Ordered ordered) {
                 save(ordered.block(), index);
                 if (state.lineage().termIdAt(index) != termId) {
-                    replacedView.ifPresent(overwriteWarning::overwritten);
+                    replacedView.ifPresent(view -> overwriteWarning.overwritten(view, true));
                 }
             }
             index += entry.indexes();
@@ -614,7 +616,7 @@ public final class GroupRecovery implements MembershipListener {
     /** See {@link org.consort.spi.protocol.DurableContext#overwritten}. */
     public void overwritten(Block block, long firstIndex) {
         save(block, firstIndex);
-        overwriteWarning.overwritten(state.view());
+        overwriteWarning.overwritten(state.view(), false);
     }
 
     private void save(Block block, long firstIndex) {

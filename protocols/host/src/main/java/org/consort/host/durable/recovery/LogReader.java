@@ -66,7 +66,8 @@ final class LogReader {
             if (disk.isEmpty() && !found.isEmpty()) {
                 throw new CorruptLogException(storage.disk(), "the file 'owner' is missing");
             }
-            disk.ifPresent(context::useDisk);
+            long opener = context.notes().logOpener(context.self().incarnation(), disk.isPresent());
+            disk.ifPresent(id -> context.useDisk(id, opener));
             context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
             context.execute(() -> {
                 unreadable.set("");

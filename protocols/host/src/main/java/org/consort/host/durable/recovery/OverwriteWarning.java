@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.consort.Group.Condition.Kind;
 import org.consort.Member;
-import org.consort.MemberId;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.base.metrics.Conditions;
@@ -15,6 +14,7 @@ import org.consort.host.base.wire.LogAnnouncement;
 import org.consort.host.durable.storage.LogStorage;
 import org.consort.host.durable.storage.OverwrittenEntries;
 import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.RecoveryNotes;
 import org.consort.host.kernel.state.GroupState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,8 +36,11 @@ final class OverwriteWarning {
     private final Replicas replicas;
     private final Conditions.Source condition;
 
-    /** The other members at the time of the overwritten entries; empty unless a decision is pending. */
-    private final Map<VoterId, MemberId> witnesses = new HashMap<>();
+    /** The processes of the other voters when the entries were written; empty unless a decision is pending. */
+    private final Map<VoterId, String> witnesses = new HashMap<>();
+
+    /** Whether a snapshot has replaced the entries, so that this node has not seen all views since. */
+    private boolean hasMissedViews;
 
     private long decisionNanos;
 
@@ -55,13 +58,24 @@ final class OverwriteWarning {
         this.condition = context.conditions().source(Kind.ENTRIES_OVERWRITTEN);
     }
 
-    /** Entries that followed this view were overwritten, and are about to be saved. */
-    void overwritten(View before) {
+    /**
+     * Entries that followed this view were overwritten, and are about to be saved.
+     *
+     * @param bySnapshot false if a leader's entries replace them
+     */
+    void overwritten(View before, boolean bySnapshot) {
+        hasMissedViews = bySnapshot || hasMissedViews && !witnesses.isEmpty();
         before.members().stream()
                 .filter(member -> !member.name().equals(context.self().name()))
-                .forEach(member -> witnesses.putIfAbsent(VoterId.of(member), member.id()));
+                .filter(member -> state.voters().ids().contains(VoterId.of(member)))
+                .forEach(member -> witnesses.putIfAbsent(VoterId.of(member), processOf(member)));
         // This node may hear of the voter that has restarted only after it has heard from the leader.
         decisionNanos = context.now() + context.settings().timing().suspicionNanos();
+    }
+
+    /** This node replays a view that it has missed. A voter that restarted then may be gone by now. */
+    void replayed(View view) {
+        warnIfAny(restarted(view.members().stream()));
     }
 
     void tick(long nowNanos) {
@@ -74,35 +88,54 @@ final class OverwriteWarning {
     }
 
     private void decide(long nowNanos) {
-        List<String> restarted = Stream.concat(
+        List<Member> present = Stream.concat(
                         state.view().members().stream(), replicas.accepted().map(LogAnnouncement::sender))
-                .filter(this::isRestartedVoter)
+                .toList();
+        warnIfAny(restarted(present.stream()));
+        if (witnesses.isEmpty() || !context.isServing() || nowNanos < decisionNanos) {
+            return;
+        }
+        present.forEach(unchanged -> witnesses.remove(VoterId.of(unchanged)));
+        if (hasMissedViews) {
+            warnIfAny(witnesses.keySet().stream().map(VoterId::name).sorted().toList());
+        }
+        witnesses.clear();
+        if (!isMarkDue) {
+            context.executors().storage().execute(storage.overwritten()::dismiss);
+        }
+    }
+
+    /** The names of the witnesses among these members that run in another process now. */
+    private List<String> restarted(Stream<Member> members) {
+        return members.filter(member -> !witnesses
+                        .getOrDefault(VoterId.of(member), processOf(member))
+                        .equals(processOf(member)))
                 .map(Member::name)
                 .distinct()
                 .toList();
-        if (!restarted.isEmpty()) {
+    }
+
+    private static String processOf(Member member) {
+        return member.properties()
+                .getOrDefault(
+                        RecoveryNotes.OPENER_PROPERTY,
+                        Long.toHexString(member.id().incarnation()));
+    }
+
+    /** @param suspects the voters that have restarted, or may have */
+    private void warnIfAny(List<String> suspects) {
+        if (!suspects.isEmpty()) {
             witnesses.clear();
             isMarkDue = true;
-            listNanos = nowNanos;
+            listNanos = Long.MIN_VALUE;
             condition.set(message("overwritten-*.review"));
             LOG.warn(
                     "CONSORT-H418 group={} member={} restarted={} {}",
                     context.name(),
                     context.self(),
-                    restarted,
+                    suspects,
                     condition.message());
-        } else if (context.isServing() && nowNanos >= decisionNanos) {
-            witnesses.clear();
-            if (!isMarkDue) {
-                context.executors().storage().execute(storage.overwritten()::dismiss);
-            }
         }
-    }
-
-    private boolean isRestartedVoter(Member process) {
-        VoterId disk = VoterId.of(process);
-        return state.voters().ids().contains(disk)
-                && !witnesses.getOrDefault(disk, process.id()).equals(process.id());
     }
 
     private void list() {

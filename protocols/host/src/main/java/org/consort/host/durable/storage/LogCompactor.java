@@ -43,6 +43,8 @@ final class LogCompactor {
     private boolean closed;
     private long takenIndex = -1;
     private long snapshotBytes;
+    private long takenNanos;
+    private long lastDurationNanos;
 
     /**
      * @param continues whether older epoch logs are still needed by members that have not ended their epochs
@@ -115,6 +117,16 @@ final class LogCompactor {
         return step != Step.IDLE && context.memory().areSnapshotsFull();
     }
 
+    /** For how long the snapshot in progress has been written; 0 if there is none. */
+    long runningNanos() {
+        return step == Step.IDLE ? 0 : context.now() - takenNanos;
+    }
+
+    /** How long the last snapshot took; 0 before the first snapshot is on disk. */
+    long lastDurationNanos() {
+        return lastDurationNanos;
+    }
+
     /** Takes a snapshot soon, however short the log is. */
     void request() {
         isRequested = true;
@@ -129,6 +141,7 @@ final class LogCompactor {
         snapshot = state.snapshot();
         takenIndex = state.lastIndex();
         token = epochLog.sync();
+        takenNanos = context.now();
         step = Step.STORING;
     }
 
@@ -162,6 +175,7 @@ final class LogCompactor {
     }
 
     private void done(long generation, long bytes) {
+        lastDurationNanos = runningNanos();
         step = Step.IDLE;
         mustRetry = false;
         if (!closed) {

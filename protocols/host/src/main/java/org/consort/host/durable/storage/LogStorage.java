@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.consort.Group.Condition.Kind;
@@ -213,6 +214,17 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
             return LogStatus.UNWRITTEN;
         }
         return isSnapshotOutrun() ? LogStatus.OUTRUN : LogStatus.WRITTEN;
+    }
+
+    @Override
+    public int snapshotMillis() {
+        long nanos = present == null ? 0 : present.lastDurationNanos();
+        return (int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(nanos));
+    }
+
+    /** For how long the snapshot in progress has been written; 0 if there is none. */
+    public long runningSnapshotNanos() {
+        return present == null ? 0 : present.runningNanos();
     }
 
     /** Whether this member can't take many more writes before its snapshot is on disk. */

@@ -95,10 +95,15 @@ public final class MemberContext {
         return VoterId.of(introduction);
     }
 
-    /** This node's disk has an identity already. Called before the node introduces itself to anybody. */
-    public void useDisk(long disk) {
+    /**
+     * This node's disk has an identity already. Called before the node introduces itself to anybody.
+     *
+     * @param opener see {@link RecoveryNotes#logOpener}
+     */
+    public void useDisk(long disk, long opener) {
         Map<String, String> properties = new HashMap<>(introduction.properties());
         properties.put(VoterId.DISK_PROPERTY, Long.toHexString(disk));
+        properties.put(RecoveryNotes.OPENER_PROPERTY, Long.toHexString(opener));
         introduction = new Member(0, self(), introduction.addresses(), properties);
     }
 

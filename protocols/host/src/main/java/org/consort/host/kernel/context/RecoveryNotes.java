@@ -15,6 +15,10 @@ import org.consort.host.base.wire.CrashReport;
  */
 public final class RecoveryNotes {
 
+    /** The property of a member that has its {@link #logOpener}. Without it, the member itself is the opener. */
+    public static final String OPENER_PROPERTY = "consort.opener";
+
+    private volatile long logOpener;
     private static final int REPORTS_LIMIT = 4;
     /** An hour, in the unit of line IDs. */
     private static final long LINE_MARGIN = 3_600_000L << Short.SIZE;
@@ -140,5 +144,16 @@ public final class RecoveryNotes {
         boolean was = isRedirected;
         isRedirected = false;
         return was;
+    }
+
+    /**
+     * Returns the first incarnation of this process that has used the present log. Unlike the incarnation, it changes
+     * with a restart, but not with a rejoin.
+     *
+     * @param hasLog whether the present incarnation has found a log
+     */
+    public long logOpener(long incarnation, boolean hasLog) {
+        logOpener = hasLog && logOpener != 0 ? logOpener : incarnation;
+        return logOpener;
     }
 }

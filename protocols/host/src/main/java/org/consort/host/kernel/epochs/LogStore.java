@@ -13,6 +13,9 @@ public interface LogStore {
     /** What this member's heartbeats say of its log. */
     LogStatus status();
 
+    /** How long the last snapshot took to reach the disk; 0 if this member has written none. */
+    int snapshotMillis();
+
     /** Whether the disk fails, or a write is overdue. */
     boolean isFailing();
 

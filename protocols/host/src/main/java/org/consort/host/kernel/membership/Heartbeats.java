@@ -161,7 +161,12 @@ public final class Heartbeats implements MembershipListener {
         View view = state.view();
         long theirs = peer.viewLine() == view.line() ? peer.viewNumber() : 0;
         return new Heartbeat(
-                ownSide(), view.contains(peer.id), theirs, state.lineage().digestAt(theirs), storage.status());
+                ownSide(),
+                view.contains(peer.id),
+                theirs,
+                state.lineage().digestAt(theirs),
+                storage.status(),
+                storage.snapshotMillis());
     }
 
     /** This member's state and its side of a possible partition, as its heartbeats report them. */

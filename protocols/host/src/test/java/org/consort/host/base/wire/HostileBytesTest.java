@@ -139,6 +139,7 @@ class HostileBytesTest {
                 true,
                 0,
                 0,
-                LogStatus.WRITTEN);
+                LogStatus.WRITTEN,
+                7);
     }
 }
