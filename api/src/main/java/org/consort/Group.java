@@ -104,10 +104,10 @@ public interface Group extends Messenger {
             /** This node is configured with another policy than the group has. */
             POLICY_DIFFERS,
             /**
-             * A change of this node's secrets has not taken effect, because the file is invalid or a peer denies the
-             * first secret. The links keep their previous secret.
+             * A change of this node's security settings or secrets has not taken effect: the edit is invalid or has to
+             * wait, or a peer denies the first secret. The links keep their previous level and secret.
              */
-            SECRETS_NOT_APPLIED,
+            SECURITY_NOT_APPLIED,
             /** A voter is not in the view, or its log is not on disk. */
             VOTER_MISSING,
             /**

@@ -8,7 +8,7 @@ import java.util.List;
  * @param level the setting {@code security}
  * @param minimum the weakest level that this node accepts: {@code security.transition} if it is set, and otherwise
  *     {@code security}
- * @param isProtected whether a node needs a secret to take part in the group. It is false while this node, or a peer
+ * @param isProtected whether a node needs a secret to take part in the group. It is false while this node, or a member
  *     that it has connected to, accepts {@link SecurityLevel#NONE}
  * @param secrets the names of the secrets that this node accepts. It dials with the first secret
  * @param links the links that are up, sorted by peer

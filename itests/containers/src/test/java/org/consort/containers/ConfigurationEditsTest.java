@@ -172,6 +172,23 @@ class ConfigurationEditsTest extends ContainerFixture {
     }
 
     @Test
+    void a_refused_security_edit_is_a_condition_and_a_missing_list_of_operators_is_refused() throws Exception {
+        form("a");
+        TestHome home = homes.get(0);
+        EmbeddedContainer node = running.get(home);
+
+        String plain = append(home, GROUP, "security = encrypted\nsecurity.secrets = " + folder.resolve("absent"));
+        node.awaitOutput(STATUS, "SECURITY_NOT_APPLIED");
+        write(file(home, GROUP), plain + "security.operators = a");
+        awaitHealthy();
+
+        write(file(home, GROUP), plain);
+        node.awaitOutput(STATUS, "the setting 'security.operators' is missing");
+        write(file(home, GROUP), plain + "security.operators =");
+        awaitHealthy();
+    }
+
+    @Test
     void mistakes_in_the_first_files_are_corrected_without_a_restart() throws Exception {
         TestHome home = singleHome();
         String tcp = append(home, TCP, "lops = 2");

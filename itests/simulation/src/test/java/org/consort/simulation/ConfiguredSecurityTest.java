@@ -1,6 +1,7 @@
 package org.consort.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -10,6 +11,7 @@ import org.consort.GroupSettings;
 import org.consort.SecurityLevel;
 import org.consort.database.Database;
 import org.consort.database.machine.DatabaseFactory;
+import org.consort.host.ConsortNode;
 import org.consort.quorum.QuorumFactory;
 import org.consort.simulation.SecurityRules.Configuration;
 import org.consort.testkit.sim.SimMachine;
@@ -80,6 +82,24 @@ class ConfiguredSecurityTest {
 
         assertEquals(Set.of("later"), tables(c));
         assertEquals(3, group(c).status().voters().size());
+    }
+
+    @Test
+    void a_group_is_protected_after_its_transition_although_an_excluded_member_has_not_finished_it() {
+        settings = settings.seeds(a.address(), b.address(), c.address());
+        start(ENCRYPTED.withLevels(SecurityLevel.ENCRYPTED, SecurityLevel.NONE), a, b, c);
+        c.pause(60_000);
+        pass(5_000);
+
+        for (SimMachine machine : List.of(a, b)) {
+            assertFalse(group(a).security().isProtected());
+            rules.configure(machine, ENCRYPTED);
+            machine.execute(() -> ConsortNode.tightenSecurity(group(machine), rules.settings(machine, settings)));
+            pass(2_000);
+        }
+
+        assertTrue(group(a).security().isProtected());
+        assertTrue(group(b).security().isProtected());
     }
 
     private void start(Configuration configuration, SimMachine... machines) {

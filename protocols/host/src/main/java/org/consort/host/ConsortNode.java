@@ -314,13 +314,18 @@ public final class ConsortNode implements Node {
 
     /**
      * Applies the security settings to a running member, if they are a step of a transition to a stronger level, or
-     * only name another file of secrets. Ignores all other settings.
+     * only name other members, operators or another file of secrets. Ignores all other settings.
      *
      * @return false if nothing was changed, because the node has to rejoin with these security settings
      * @throws IllegalArgumentException if the settings or the file of secrets are invalid
      */
     public static boolean tightenSecurity(Group group, GroupSettings next) {
         return ((HostedGroup) group).tightenSecurity(next);
+    }
+
+    /** Raises or clears the condition that the configured security settings are not in effect. */
+    public static void setSecurityEditPending(Group group, boolean isPending) {
+        ((HostedGroup) group).context().security().setEditPending(isPending);
     }
 
     /** The runtime of a group that runs in this host. */

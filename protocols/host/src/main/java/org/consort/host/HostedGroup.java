@@ -587,7 +587,10 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     @Override
     public SecurityStatus security() {
-        return groupContext.security().status();
+        return groupContext
+                .security()
+                .status(peer ->
+                        status.view().filter(view -> !view.contains(peer)).isEmpty());
     }
 
     @Override

@@ -66,7 +66,7 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
         }
         return Optional.of(
                 "group '" + group.name() + "' accepts security level none, so anyone who can reach its port"
-                        + " could run code on its members. Protect the group (docs/operations/security-levels.md). If only trusted users"
+                        + " could run code on its members. Remove any feature that you don't know, and then protect the group (docs/operations/security-levels.md). If only trusted users"
                         + " can reach the port, you can instead set features.unprotected = true for the group on every node."
                         + " If this node is the only member, it applies the setting when you restart it, and loses any state in memory");
     }

@@ -14,7 +14,6 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.GroupSettings;
 import org.consort.ProtocolStack;
-import org.consort.SecurityLevel;
 import org.consort.SecurityStatus;
 import org.consort.View;
 import org.consort.host.ConsortNode;
@@ -124,8 +123,15 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
             join(resolve(next));
         } else if (!applied.equals(Optional.of(next))) {
             applied = Optional.empty();
-            changeSecurity(group.get(), next);
-            change(group.get(), resolve(next));
+            try {
+                changeSecurity(group.get(), next);
+                change(group.get(), resolve(next));
+            } finally {
+                joined().ifPresent(member -> ConsortNode.setSecurityEditPending(
+                        member,
+                        !GroupConfiguration.haveSameSecurity(
+                                inEffect.orElseThrow().current(), next)));
+            }
         }
         return edits.flatMap(StackEdits::difference);
     }
@@ -143,7 +149,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     private void resume(Map<String, String> latest) {
         try {
             inEffect.filter(last -> edits.isPresent())
-                    .map(last -> hasLevel(latest) ? last.withSecurityOf(latest) : last)
+                    .map(last -> GroupConfiguration.droppedRestriction(last.current(), latest)
+                                    .isEmpty()
+                            ? last.withSecurityOf(latest)
+                            : last)
                     .ifPresent(this::join);
         } catch (RuntimeException e) {
             // The latest version is tried next, and its failure is reported.
@@ -201,11 +210,14 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     /** Stronger security settings take effect at once, even if the rest of the edit is invalid or has to wait. */
     private void changeSecurity(Group group, Map<String, String> wanted) {
         SecurityStatus present = group.security();
-        if (!hasLevel(wanted) && present.level() != SecurityLevel.NONE) {
-            // The file may be half written.
-            throw new IllegalArgumentException("the setting 'security' is missing, but this node runs with security="
-                    + present.level() + ": add it again. To remove the protection, set 'security = none'");
-        }
+        GroupConfiguration.droppedRestriction(inEffect.orElseThrow().current(), wanted)
+                .ifPresent(key -> {
+                    throw new IllegalArgumentException("the setting '" + key + "' is missing, but this node runs with "
+                            + key + "="
+                            + GroupConfiguration.value(inEffect.orElseThrow().current(), key)
+                            + ": add it again. To remove the protection, set '"
+                            + key + (key.equals("security") ? " = none'" : " =' without a value"));
+                });
         StackRecord next = inEffect.orElseThrow().withSecurityOf(wanted);
         if (next.equals(inEffect.orElseThrow())) {
             return;
@@ -219,10 +231,6 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
             rejoinNow(next);
             throw new PostponedException("this node to rejoin the group");
         }
-    }
-
-    private static boolean hasLevel(Map<String, String> configuration) {
-        return !GroupConfiguration.value(configuration, "security").isEmpty();
     }
 
     /** Even if the rest has to wait for the others, which may have moved. */

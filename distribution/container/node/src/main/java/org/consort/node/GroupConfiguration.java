@@ -3,7 +3,9 @@ package org.consort.node;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.consort.GroupSettings;
 import org.consort.ProtocolStack;
 import org.consort.SecurityLevel;
@@ -101,6 +103,24 @@ public final class GroupConfiguration {
                 .filter(GroupConfiguration::isSecurityKey)
                 .forEach(key -> all.put(key, value(version, key)));
         return all;
+    }
+
+    static boolean haveSameSecurity(Map<String, String> one, Map<String, String> other) {
+        return Stream.concat(one.keySet().stream(), other.keySet().stream())
+                .filter(GroupConfiguration::isSecurityKey)
+                .allMatch(key -> value(one, key).equals(value(other, key)));
+    }
+
+    /**
+     * A setting that protects the running node, and whose line the next version lacks. That file may be half written.
+     */
+    static Optional<String> droppedRestriction(Map<String, String> running, Map<String, String> next) {
+        boolean hasLevel = !List.of("", "none").contains(value(running, "security"));
+        return hasLevel && value(next, "security").isEmpty()
+                ? Optional.of("security")
+                : Stream.of("security.members", "security.operators")
+                        .filter(key -> !value(running, key).isEmpty() && !next.containsKey(key))
+                        .findFirst();
     }
 
     private static boolean isSecurityKey(String key) {

@@ -36,7 +36,7 @@ final class StatusReporter implements MembershipListener {
     private final Conditions.Source notVoting;
     private final Conditions.Source storeNearlyFull;
     private final Conditions.Source securityTransition;
-    private final Conditions.Source secretsNotApplied;
+    private final Conditions.Source securityNotApplied;
     private boolean hasJoined;
 
     /** @param advice what an operator can do about a stall, to be appended to its reason */
@@ -56,7 +56,7 @@ final class StatusReporter implements MembershipListener {
         this.notVoting = context.conditions().source(Kind.NOT_VOTING);
         this.storeNearlyFull = context.conditions().source(Kind.STORE_NEARLY_FULL);
         this.securityTransition = context.conditions().source(Kind.SECURITY_TRANSITION);
-        this.secretsNotApplied = context.conditions().source(Kind.SECRETS_NOT_APPLIED);
+        this.securityNotApplied = context.conditions().source(Kind.SECURITY_NOT_APPLIED);
     }
 
     @Override
@@ -174,7 +174,7 @@ final class StatusReporter implements MembershipListener {
     /** Reports a transition between security levels, and secrets that can't be applied. Called at every tick. */
     void checkSecurity() {
         securityTransition.set(context.security().transitionWarning());
-        secretsNotApplied.set(context.security().secretsWarning());
+        securityNotApplied.set(context.security().unappliedWarning());
     }
 
     /** Reports a stall as soon as it has lasted long enough. */

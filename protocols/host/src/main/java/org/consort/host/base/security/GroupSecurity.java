@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Predicate;
+import org.consort.MemberId;
 import org.consort.SecurityLevel;
 import org.consort.SecurityStatus;
 import org.consort.spi.transport.Transport;
@@ -25,6 +27,7 @@ public final class GroupSecurity {
     private volatile LinkPolicy policy;
     private volatile int version;
     private volatile String fileError = "";
+    private volatile boolean isEditPending;
     private Reading lastReading = new Reading(Keyring.EMPTY, "");
 
     /** The content of the file of secrets, or the reason why it can't be used. */
@@ -99,8 +102,14 @@ public final class GroupSecurity {
         }
         if (!next.equals(settings())) {
             apply(readPolicy(policy.group(), next));
+            channels.forEach(SecureChannel::reconcileSoon);
         }
         return true;
+    }
+
+    /** Notes whether the node's configuration has other security settings than those in effect. */
+    public void setEditPending(boolean isPending) {
+        isEditPending = isPending;
     }
 
     /**
@@ -165,14 +174,21 @@ public final class GroupSecurity {
 
     // ---- the status
 
-    /** See {@link org.consort.Group#security}. */
-    public SecurityStatus status() {
+    /**
+     * See {@link org.consort.Group#security}.
+     *
+     * @param isMember whether a peer is in the view. A former member can't admit anybody, whatever level it accepts
+     */
+    public SecurityStatus status(Predicate<MemberId> isMember) {
         LinkPolicy current = policy;
         SecurityLevel minimum = current.settings().minimum();
         return new SecurityStatus(
                 current.settings().level(),
                 minimum,
-                minimum != SecurityLevel.NONE && channels.stream().noneMatch(SecureChannel::hasUnprotectedPeer),
+                minimum != SecurityLevel.NONE
+                        && channels.stream()
+                                .flatMap(SecureChannel::unprotectedPeers)
+                                .noneMatch(isMember),
                 current.keyring().names(),
                 channels.stream()
                         .flatMap(channel -> channel.links(current))
@@ -189,9 +205,12 @@ public final class GroupSecurity {
                         + ". Remove the setting when all links are " + settings.level() + ": see 'consort group links'";
     }
 
-    /** The message of the condition {@code SECRETS_NOT_APPLIED}; empty if there is no such problem. */
-    public String secretsWarning() {
-        if (settings().level() == SecurityLevel.NONE) {
+    /** The message of the condition {@code SECURITY_NOT_APPLIED}; empty if there is no such problem. */
+    public String unappliedWarning() {
+        if (isEditPending) {
+            return "the configured security settings are not in effect, and this node still accepts level "
+                    + settings().minimum() + ": 'consort status' and the log say why";
+        } else if (settings().level() == SecurityLevel.NONE) {
             return "";
         }
         String error = fileError;

@@ -198,9 +198,11 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         return all.build();
     }
 
-    /** Whether some peer accepted level {@code none} at its last handshake with this node. */
-    boolean hasUnprotectedPeer() {
-        return destinations.values().stream().anyMatch(destination -> destination.acceptsNone);
+    /** The peers that accepted level {@code none} at their last handshake with this node. */
+    Stream<MemberId> unprotectedPeers() {
+        return destinations.entrySet().stream()
+                .filter(each -> each.getValue().acceptsNone)
+                .map(Map.Entry::getKey);
     }
 
     /** The names of the peers whose links can't be replaced, because they deny a new handshake. */

@@ -64,16 +64,15 @@ public record SecuritySettings(
     }
 
     /**
-     * Whether a member can change to the next settings without a rejoin. They must allow nothing new, because the
+     * Whether a member can change to the next settings without a rejoin. They must allow no weaker link, because the
      * member's transports were checked against the present settings. They must also accept the present level, because
-     * the member would otherwise be cut off without having left the group.
+     * the member would otherwise be cut off without having left the group. The lists of names apply at once: a rejoin
+     * waits for its turn, so a member could delay its own removal.
      */
     boolean canTightenTo(SecuritySettings next) {
         return !next.level.isWeakerThan(level)
                 && !next.minimum.isWeakerThan(minimum)
                 && !level.isWeakerThan(next.minimum)
-                && (next.unprotected == unprotected || next.minimum != SecurityLevel.NONE)
-                && next.members.equals(members)
-                && next.operators.equals(operators);
+                && (next.unprotected == unprotected || next.minimum != SecurityLevel.NONE);
     }
 }

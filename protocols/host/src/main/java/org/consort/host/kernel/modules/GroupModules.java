@@ -89,11 +89,12 @@ public final class GroupModules {
         return transports.values().stream().filter(each -> each.isOf(transport)).findFirst();
     }
 
-    /** The replaceable transport that waits for this version. */
+    /** The replaceable transport that waits for this version; empty if this version would expose the group. */
     public synchronized Optional<UpdatableTransport> transportFor(Transport next) {
         Map<String, Transport> present = registry.openTransports();
         return transports.entrySet().stream()
                 .filter(each -> each.getValue().isAway() && present.get(each.getKey()) == next)
+                .filter(each -> security.refusal(each.getKey(), next).isEmpty())
                 .map(Map.Entry::getValue)
                 .findFirst();
     }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consort.MemberId;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
@@ -116,10 +117,10 @@ class GroupSecurityTest {
         security.refresh();
         secrets("k2", "k1");
         security.refresh();
-        assertEquals(List.of("k1"), security.status().secrets());
+        assertEquals(List.of("k1"), security.status(peer -> true).secrets());
 
         security.refresh();
-        assertEquals(List.of("k2", "k1"), security.status().secrets());
+        assertEquals(List.of("k2", "k1"), security.status(peer -> true).secrets());
     }
 
     @Test
@@ -129,13 +130,13 @@ class GroupSecurityTest {
         Files.writeString(file, "nonsense");
         security.refresh();
         security.refresh();
-        assertEquals(List.of("k1"), security.status().secrets());
-        assertTrue(security.secretsWarning().contains("line 1"), security.secretsWarning());
+        assertEquals(List.of("k1"), security.status(peer -> true).secrets());
+        assertTrue(security.unappliedWarning().contains("line 1"), security.unappliedWarning());
 
         secrets("k1");
         security.refresh();
         security.refresh();
-        assertEquals("", security.secretsWarning());
+        assertEquals("", security.unappliedWarning());
     }
 
     @Test
@@ -152,6 +153,19 @@ class GroupSecurityTest {
         assertTrue(security.tighten(strict));
         assertFalse(security.tighten(transition));
         assertEquals("", security.transitionWarning());
+    }
+
+    @Test
+    void changed_lists_of_names_apply_without_a_rejoin() throws IOException {
+        secrets("k1");
+        GroupSecurity security = read("encrypted");
+
+        assertTrue(security.tighten(read("encrypted", "security.operators", "a", "security.members", "a, b")
+                .settings()));
+
+        assertFalse(security.mayChange("b"));
+        assertFalse(security.policy()
+                .permits(new MemberId("x", 1), security.policy().preferred()));
     }
 
     @Test
