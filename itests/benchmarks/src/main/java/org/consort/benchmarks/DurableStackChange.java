@@ -56,7 +56,7 @@ public final class DurableStackChange {
             for (int i = 0; i < MEMBERS; i++) {
                 nodes.add(Node.start(NodeSettings.named("m" + i)
                         .with("tcp", "port", String.valueOf(FIRST_PORT + i))
-                        .data(folders.data().resolve("m" + i))));
+                        .data(folders.data())));
                 groups.add(nodes.get(i)
                         .join(GroupSettings.named("store")
                                 .seeds("127.0.0.1:" + FIRST_PORT)
