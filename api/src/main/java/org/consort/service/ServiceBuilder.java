@@ -71,7 +71,9 @@ public final class ServiceBuilder<T> {
      *       through final fields of the application's classes. Transient fields are ignored.
      * </ul>
      *
-     * <p>Name the release if the rules depend on anything else that is not part of the saved state.
+     * <p>Name the release if the rules depend on anything else that is not part of the saved state. Without a name, a
+     * replica reports {@code MODEL_DEGRADED} if any other instance field, except a transient field, had another initial
+     * value than in a replica that executes the same calls.
      *
      * @param releaseName 1 to 128 printable ASCII characters
      */

@@ -58,10 +58,14 @@ record Release(int mostPerOrder, boolean hasNewTypes, boolean canLoad) {
     }
 
     /** Registers a new object, which reports the ID of each order that it executes. */
-    Registration register(Services services, String algorithm, Optional<String> name, Consumer<String> executes) {
+    Registration register(
+            Services services, String algorithm, Optional<String> name, boolean hidesRule, Consumer<String> executes) {
+        Release visible = hidesRule ? new Release(0, hasNewTypes, canLoad) : this;
+        Warehouse object = hasNewTypes ? new NewWarehouse(visible, executes) : new OldWarehouse(visible, executes);
+        object.mostPerOrder = mostPerOrder;
         ServiceBuilder<?> builder = hasNewTypes
-                ? services.replicate(NewInventory.class, SERVICE, new NewWarehouse(this, executes))
-                : services.replicate(Inventory.class, SERVICE, new OldWarehouse(this, executes));
+                ? services.replicate(NewInventory.class, SERVICE, (NewInventory) object)
+                : services.replicate(Inventory.class, SERVICE, (Inventory) object);
         name.ifPresent(builder::release);
         return builder.using(algorithm);
     }
@@ -93,6 +97,7 @@ record Release(int mostPerOrder, boolean hasNewTypes, boolean canLoad) {
         private final transient Consumer<String> executes;
 
         private final List<String> accepted = new ArrayList<>();
+        private int mostPerOrder;
 
         Warehouse(Release release, Consumer<String> executes) {
             this.release = release;
@@ -102,7 +107,7 @@ record Release(int mostPerOrder, boolean hasNewTypes, boolean canLoad) {
         /** An urgent order is stored differently, so replicas diverge if only some of them see that it is urgent. */
         int reserve(String id, int quantity, boolean isUrgent) {
             executes.accept(id);
-            if (quantity > release.mostPerOrder) {
+            if (quantity > mostPerOrder) {
                 return 0;
             }
             accepted.add(isUrgent ? id + "!" : id);

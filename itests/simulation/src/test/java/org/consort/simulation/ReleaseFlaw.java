@@ -23,6 +23,8 @@ enum ReleaseFlaw {
     REPLAY,
     /** The same, and nothing stops a replay whose results differ. */
     UNCHECKED_REPLAY,
+    /** The application keeps its rule in a field that is not final, so that the rule is no part of the release. */
+    HIDDEN_RULE,
     /** A read-only call does not wait for a read point. */
     STALE_READS;
 
@@ -34,7 +36,7 @@ enum ReleaseFlaw {
 
     /** The services model with this flaw. */
     ModelFactory services() {
-        return this == NONE || this == MIXED_RELEASES
+        return this == NONE || this == MIXED_RELEASES || this == HIDDEN_RULE
                 ? new ServicesFactory()
                 : new WrappedFactory(new ServicesFactory()) {
                     @Override

@@ -31,6 +31,8 @@ import org.consort.testkit.sim.VirtualClock;
  *   <li><em>Once</em>: without a fault, no object executes a call that was acknowledged before the object existed. Even
  *       with faults, no release with another rule executes an acknowledged call.
  *   <li><em>Honest</em>: a node whose object can't load the state is never ready.
+ *   <li><em>Warned</em>: no node warns about differing fields, unless the application hides its rule. The warning ends
+ *       the run, because no result is promised from then on.
  * </ul>
  */
 final class ReleaseRules {
@@ -106,8 +108,8 @@ final class ReleaseRules {
         this.clock = clock;
         this.flaw = flaw;
         this.algorithm = flaw != ReleaseFlaw.NONE || random.chance(0.8) ? ServiceSpec.ACTIVE : ServiceSpec.HOT_STANDBY;
-        this.isSilent = flaw == ReleaseFlaw.MIXED_RELEASES || random.chance(0.5);
-        this.namesReleases = random.chance(0.3);
+        this.isSilent = flaw == ReleaseFlaw.MIXED_RELEASES || flaw == ReleaseFlaw.HIDDEN_RULE || random.chance(0.5);
+        this.namesReleases = flaw != ReleaseFlaw.HIDDEN_RULE && random.chance(0.3);
     }
 
     /** How often each notable situation has occurred. */
@@ -177,16 +179,22 @@ final class ReleaseRules {
     }
 
     static boolean says(SimMachine machine, String text) {
+        return says(machine, Kind.MODEL_FAILED, text);
+    }
+
+    private static boolean says(SimMachine machine, Kind kind, String text) {
         return machine.group().stream()
                 .flatMap(group -> group.status().conditions().stream())
-                .anyMatch(condition -> condition.kind() == Kind.MODEL_FAILED
-                        && condition.message().contains(text));
+                .anyMatch(condition ->
+                        condition.kind() == kind && condition.message().contains(text));
     }
 
     // ---- the application
 
     void step(SimMachine machine, List<SimMachine> roster, boolean isPaused) {
-        if (!violations.isEmpty()) {
+        if (says(machine, Kind.MODEL_DEGRADED, "other values in the fields")) {
+            throw new AssertionError("Warned: " + machine.name() + " says that results may no longer be true");
+        } else if (!violations.isEmpty()) {
             throw new AssertionError(violations.get(0));
         } else if (machine.group().isEmpty() || isPaused) {
             return;
@@ -218,8 +226,8 @@ final class ReleaseRules {
             return;
         }
         long created = time;
-        instance.object =
-                Optional.of(instance.release.register(instance.services(), algorithm, name(instance.release), id -> {
+        instance.object = Optional.of(instance.release.register(
+                instance.services(), algorithm, name(instance.release), flaw == ReleaseFlaw.HIDDEN_RULE, id -> {
                     if (flaw == ReleaseFlaw.NONE && algorithm.equals(ServiceSpec.ACTIVE)) {
                         checkRule(id, instance.release);
                     }

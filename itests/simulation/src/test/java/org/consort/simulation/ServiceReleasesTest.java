@@ -34,9 +34,28 @@ class ServiceReleasesTest {
         Seeds.fresh("ServiceReleasesTest", 15).forEach(seed -> OperatorRun.runWithService(seed, ReleaseFlaw.NONE));
     }
 
+    @FixedSeeds(40)
+    void a_rule_that_is_no_part_of_the_release_changes_no_result_before_a_node_warns(Seeds.Chunk seeds) {
+        seeds.forEach(seed -> {
+            try {
+                OperatorRun.runWithService(seed, ReleaseFlaw.HIDDEN_RULE);
+            } catch (AssertionError e) {
+                if (!e.getMessage().startsWith("seed " + seed + ": Warned: ")) {
+                    throw e;
+                }
+            }
+        });
+    }
+
     @ParameterizedTest
     @Tag("full")
-    @CsvSource({"MIXED_RELEASES, True", "REPLAY, Once", "UNCHECKED_REPLAY, True", "STALE_READS, True"})
+    @CsvSource({
+        "MIXED_RELEASES, True",
+        "HIDDEN_RULE, Warned",
+        "REPLAY, Once",
+        "UNCHECKED_REPLAY, True",
+        "STALE_READS, True"
+    })
     void a_planted_flaw_is_caught(ReleaseFlaw flaw, String rule) {
         for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             try {

@@ -2,6 +2,7 @@ package org.consort.services.machine;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -150,6 +151,8 @@ final class LocalReplica {
                 .anyMatch(member -> !member.equals(machine.self()))) {
             registered.ifPresent(RegisteredObject::servedElsewhere);
         }
+        conditions.showDifferingFields(
+                registered.map(RegisteredObject::differingFields).orElse(List.of()));
         updateStandby();
         conditions.showReplica(
                 registered, isServing || standby.filter(StandbyStatus::isReady).isPresent());
@@ -260,6 +263,7 @@ final class LocalReplica {
                 registered.descriptor(),
                 !continues,
                 registered.release(),
+                registered.fields(),
                 registered.properties(),
                 registered.methods());
     }
@@ -296,6 +300,7 @@ final class LocalReplica {
         }
         AttachedObject current = attached.orElseGet(() -> new AttachedObject(service, this, registered));
         attached = Optional.of(current);
+        registered.noteDifferingFields(service.releases().differingFields(role));
         if (!current.hasBegun() && !role.awaitsCheckpoint()) {
             begin(service, registered, current);
         }

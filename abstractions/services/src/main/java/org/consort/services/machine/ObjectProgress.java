@@ -3,6 +3,7 @@ package org.consort.services.machine;
 import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * What an object has executed, and is executing. The next version of the bundle continues with the same fields, so they
@@ -27,8 +28,12 @@ record ObjectProgress(Map<String, Object> fields) {
         return fields.get(OBJECT) instanceof WeakReference<?> owner && owner.get() == null;
     }
 
-    @SuppressWarnings("unchecked")
     <T> T field(String name, T initial) {
-        return (T) fields.computeIfAbsent(name, key -> initial);
+        return computedField(name, () -> initial);
+    }
+
+    @SuppressWarnings("unchecked")
+    <T> T computedField(String name, Supplier<T> initial) {
+        return (T) fields.computeIfAbsent(name, key -> initial.get());
     }
 }

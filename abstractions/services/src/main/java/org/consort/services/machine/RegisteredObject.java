@@ -29,6 +29,7 @@ final class RegisteredObject {
     private final ServiceSpec<?> spec;
     private final ServiceDescriptor descriptor;
     private final String release;
+    private final InitialFields fields;
     private final Invoker invoker;
     private final SequentialExecutor executor;
     private final SequentialExecutor calls = new SequentialExecutor();
@@ -41,6 +42,7 @@ final class RegisteredObject {
     private volatile Optional<RegisteredObject> replacement = Optional.empty();
     private volatile Optional<Failure> failure = Optional.empty();
     private volatile String standbyReason = "";
+    private volatile List<String> differingFields = List.of();
     private volatile boolean hasLoaded;
     private final CompletableFuture<Boolean> servedElsewhere = new CompletableFuture<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -65,6 +67,9 @@ final class RegisteredObject {
         this.release = descriptor.replaysCalls()
                 ? spec.release().orElseGet(() -> ReleaseFingerprint.of(spec.name(), spec.object()))
                 : Releases.NONE;
+        this.fields = descriptor.replaysCalls() && spec.release().isEmpty()
+                ? InitialFields.of(spec.object(), progress)
+                : InitialFields.NONE;
         this.properties = ServiceProperties.of(spec.properties());
         this.methods = OfferedMethods.of(spec, encoding);
         this.invoker = new Invoker(spec, isActive, encoding, methods.components(), running, active);
@@ -116,6 +121,21 @@ final class RegisteredObject {
 
     String release() {
         return release;
+    }
+
+    InitialFields fields() {
+        return fields;
+    }
+
+    /** The last difference is remembered after the other object has stopped, because the states may have diverged. */
+    void noteDifferingFields(List<String> names) {
+        if (!names.isEmpty()) {
+            differingFields = names;
+        }
+    }
+
+    List<String> differingFields() {
+        return differingFields;
     }
 
     /** Whether the log describes this object's release and interface. */

@@ -2,6 +2,7 @@ package org.consort.services.machine;
 
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.consort.MemberId;
@@ -40,6 +41,9 @@ final class Releases {
     /** Another release that an operator has allowed to replay these calls; otherwise the original release. */
     private String accepted = NONE;
 
+    /** The initial values of the longest-serving object that has executed the calls since the checkpoint. */
+    private InitialFields originalFields = InitialFields.NONE;
+
     Releases(ReplicatedService service) {
         this.service = service;
         this.replicas = service.replicas();
@@ -51,6 +55,14 @@ final class Releases {
 
     String original() {
         return original;
+    }
+
+    /**
+     * The fields in which a replica differs from an object of the same release that has executed the same calls: a
+     * serving object, or the object whose calls the replica has to replay.
+     */
+    List<String> differingFields(Replica replica) {
+        return replica.release().equals(original) ? replica.fields().differingFrom(originalFields) : List.of();
     }
 
     boolean isCurrent(Replica replica) {
@@ -123,6 +135,10 @@ final class Releases {
         if (replicas.has(Role.READY) || !service.hasUnsavedResults()) {
             original = current;
             accepted = current;
+            originalFields = replicas.with(Role.READY).stream()
+                    .map(Replica::fields)
+                    .findFirst()
+                    .orElse(InitialFields.NONE);
         }
         next = strongest(replica -> true);
         if (!isHandingOver()) {
@@ -164,7 +180,8 @@ final class Releases {
     }
 
     void save(ByteWriter out) {
-        out.putText(current).putText(next).putText(original).putText(accepted);
+        originalFields.writeTo(
+                out.putText(current).putText(next).putText(original).putText(accepted));
     }
 
     void restore(ByteReader in) {
@@ -172,5 +189,6 @@ final class Releases {
         next = in.getText(Limits.NAME_BYTES);
         original = in.getText(Limits.NAME_BYTES);
         accepted = in.getText(Limits.NAME_BYTES);
+        originalFields = InitialFields.read(in);
     }
 }

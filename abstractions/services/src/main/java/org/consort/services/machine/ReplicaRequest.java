@@ -9,6 +9,7 @@ import org.consort.spi.ByteWriter;
  * @param descriptor the service as the member knows it
  * @param needsCheckpoint false if its object has followed the service before, and continues where it stopped
  * @param release the release of its object
+ * @param fields the initial values of its object
  * @param properties the properties of its object
  * @param methods the interface of its object
  */
@@ -16,12 +17,14 @@ record ReplicaRequest(
         ServiceDescriptor descriptor,
         boolean needsCheckpoint,
         String release,
+        InitialFields fields,
         ServiceProperties properties,
         OfferedMethods methods) {
 
     void writeTo(ByteWriter out) {
         descriptor.writeTo(out);
-        methods.writeTo(out.putFlag(needsCheckpoint).putText(release).putBytes(properties.bytes()));
+        fields.writeTo(out.putFlag(needsCheckpoint).putText(release));
+        methods.writeTo(out.putBytes(properties.bytes()));
     }
 
     static ReplicaRequest read(ByteReader in) {
@@ -29,6 +32,7 @@ record ReplicaRequest(
                 ServiceDescriptor.read(in),
                 in.getFlag(),
                 in.getText(Limits.NAME_BYTES),
+                InitialFields.read(in),
                 ServiceProperties.read(in.getBytes(ServiceProperties.MAX_BYTES)),
                 OfferedMethods.read(in));
     }

@@ -383,6 +383,7 @@ final class ReplicatedService implements ReplicationContext {
                             index,
                             hasState && (request.needsCheckpoint() || !state.hasCheckpoint()),
                             descriptor.replaysCalls() ? request.release() : Releases.NONE,
+                            request.fields(),
                             request.properties(),
                             request.methods())));
         }

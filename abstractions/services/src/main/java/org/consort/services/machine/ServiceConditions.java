@@ -1,6 +1,7 @@
 package org.consort.services.machine;
 
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ final class ServiceConditions {
     private enum Topic {
         REPLICA,
         STANDBY,
+        FIELDS,
         REPLAY,
         STALL,
         SAVE,
@@ -70,6 +72,24 @@ final class ServiceConditions {
                 .ifPresentOrElse(
                         each -> raise(Topic.STANDBY, Kind.MODEL_DEGRADED, each.message(), Optional.empty()),
                         () -> clear(Topic.STANDBY));
+    }
+
+    /** @param names empty if no field differs */
+    void showDifferingFields(List<String> names) {
+        if (names.isEmpty()) {
+            clear(Topic.FIELDS);
+        } else {
+            raise(
+                    Topic.FIELDS,
+                    Kind.MODEL_DEGRADED,
+                    "this node's object was registered with other values in the fields "
+                            + Limits.shorten(names.toString())
+                            + " than an object of the same release that executes, or has executed, the same calls. If"
+                            + " these fields change the effect of a call, acknowledged results may no longer be true:"
+                            + " check the state, and name the release after the values. If they don't, make them"
+                            + " transient",
+                    Optional.empty());
+        }
     }
 
     static String howToAccept(String service) {

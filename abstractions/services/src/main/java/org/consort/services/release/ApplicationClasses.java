@@ -45,6 +45,10 @@ final class ApplicationClasses {
         return (type.isHidden() ? type.getNestHost() : type).getName().replace('.', '/') + SUFFIX;
     }
 
+    boolean contains(Class<?> type) {
+        return !type.isArray() && contains(nameOf(type));
+    }
+
     boolean contains(String name) {
         return folder.isEmpty() ? !name.contains("/") : name.startsWith(folder);
     }

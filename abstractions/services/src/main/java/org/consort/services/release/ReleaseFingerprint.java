@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -103,11 +104,11 @@ public final class ReleaseFingerprint {
         }
         Class<?> actual = object.getClass();
         if (object instanceof Proxy
-                ? Arrays.stream(actual.getInterfaces()).anyMatch(this::isOwn)
-                : isOwn(actual) && !actual.isHidden()) {
+                ? Arrays.stream(actual.getInterfaces()).anyMatch(application::contains)
+                : application.contains(actual) && !actual.isHidden()) {
             requireClassFile(actual);
         }
-        for (Class<?> type = actual; isOwn(type); type = type.getSuperclass()) {
+        for (Class<?> type = actual; application.contains(type); type = type.getSuperclass()) {
             if (jars.add(type.getProtectionDomain())) {
                 code.append(CODE.get(type));
             }
@@ -142,10 +143,14 @@ public final class ReleaseFingerprint {
     }
 
     /** Declarative Services passes the configuration of a component as an annotation. */
+    static List<Method> elementsOf(Object configuration) {
+        return Arrays.stream(configuration.getClass().getInterfaces()[0].getDeclaredMethods())
+                .sorted(Comparator.comparing(Method::getName))
+                .toList();
+    }
+
     private void addElements(Object configuration) throws ReflectiveOperationException {
-        Method[] elements = configuration.getClass().getInterfaces()[0].getDeclaredMethods();
-        Arrays.sort(elements, Comparator.comparing(Method::getName));
-        for (Method element : elements) {
+        for (Method element : elementsOf(configuration)) {
             if (isParameter(element.getReturnType())) {
                 element.setAccessible(true);
                 addValue(element.invoke(configuration));
@@ -160,11 +165,7 @@ public final class ReleaseFingerprint {
         }
     }
 
-    private boolean isOwn(Class<?> type) {
-        return !type.isArray() && application.contains(ApplicationClasses.nameOf(type));
-    }
-
-    private static boolean isParameter(Class<?> type) {
+    static boolean isParameter(Class<?> type) {
         return MethodType.methodType(type).unwrap().returnType().isPrimitive()
                 || Enum.class.isAssignableFrom(type)
                 || VALUE_TYPES.contains(type);

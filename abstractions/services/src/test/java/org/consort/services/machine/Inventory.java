@@ -29,14 +29,17 @@ interface Inventory {
         int reserved;
         int executed;
 
-        /** The size of the saved state, for each reserved piece. */
-        int bytesPerPiece;
+        /** A rule that is not a part of the release, because its field is not final. */
+        int leastPerOrder;
 
-        boolean canLoad = true;
-        boolean canSave = true;
+        /** The size of the saved state, for each reserved piece. */
+        transient int bytesPerPiece;
+
+        transient boolean canLoad = true;
+        transient boolean canSave = true;
 
         /** The quantity at which a call throws an error. */
-        int fatalQuantity = -1;
+        transient int fatalQuantity = -1;
 
         Warehouse(int mostPerOrder) {
             this.mostPerOrder = mostPerOrder;
@@ -45,7 +48,7 @@ interface Inventory {
         @Override
         public CompletableFuture<Boolean> reserve(int quantity) {
             executed++;
-            reserved += quantity <= mostPerOrder ? quantity : 0;
+            reserved += quantity >= leastPerOrder && quantity <= mostPerOrder ? quantity : 0;
             if (quantity == fatalQuantity) {
                 throw new OutOfMemoryError("of the test");
             }

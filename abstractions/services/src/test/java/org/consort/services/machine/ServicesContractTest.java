@@ -55,6 +55,7 @@ class ServicesContractTest extends AbstractionContract {
                         descriptor,
                         random.chance(0.5),
                         "release " + random.below(2),
+                        new InitialFields(Map.of("limit", (long) random.below(2))),
                         ServiceProperties.of(Map.of("number", random.below(3))),
                         new OfferedMethods(
                                 Map.of("run()", new OfferedMethods.Method(random.below(8) / 7, false)),

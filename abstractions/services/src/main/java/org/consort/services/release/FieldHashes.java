@@ -1,0 +1,188 @@
+package org.consort.services.release;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.time.Period;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Currency;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hashes the values that a new object holds, field by field. Unlike the {@link ReleaseFingerprint}, the hashes include
+ * strings, collections and fields that are not final. Such a value may be a rule, but it may also be the name of a node
+ * or an initial state, so a difference only causes a warning. Any thread except the group's.
+ */
+public final class FieldHashes {
+
+    /** The maximum number of hashes. Any further fields share the last hash. */
+    public static final int MAX_FIELDS = 64;
+
+    /** The maximum length of a field's name. Longer names are cut. */
+    private static final int MAX_NAME_CHARS = 100;
+
+    private static final int MAX_DEPTH = 64;
+
+    /** The hash of a value that is opaque: a library's object, a cycle, or a collection that another thread changes. */
+    private static final long OPAQUE = 1;
+
+    private final ApplicationClasses application;
+    private final Map<Object, Long> known = new IdentityHashMap<>();
+
+    private FieldHashes(Object root) {
+        this.application = new ApplicationClasses(root.getClass());
+        known.put(root, OPAQUE);
+    }
+
+    /**
+     * Returns a hash for each field that is neither static nor transient. Equal values have equal hashes in all JVMs.
+     */
+    public static Map<String, Long> of(Object object) {
+        FieldHashes hasher = new FieldHashes(object);
+        TreeMap<String, Long> hashes = new TreeMap<>();
+        for (Field field : hasher.fields(object.getClass())) {
+            String name = field.getName().substring(0, Math.min(field.getName().length(), MAX_NAME_CHARS));
+            hashes.merge(
+                    hashes.size() < MAX_FIELDS - 1 ? name : "(others)",
+                    hasher.hashField(field, object, 0),
+                    FieldHashes::combine);
+        }
+        return hashes;
+    }
+
+    private List<Field> fields(Class<?> actual) {
+        List<Field> fields = new ArrayList<>();
+        for (Class<?> type = actual; application.contains(type); type = type.getSuperclass()) {
+            Arrays.stream(type.getDeclaredFields())
+                    .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
+                    .sorted(Comparator.comparing(Field::getName))
+                    .forEach(fields::add);
+        }
+        return fields;
+    }
+
+    private long hashField(Field field, Object owner, int depth) {
+        try {
+            field.setAccessible(true);
+            return hash(field.get(owner), depth + 1);
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+            return OPAQUE;
+        }
+    }
+
+    private long hash(@Nullable Object value, int depth) throws ReflectiveOperationException {
+        if (value == null) {
+            return 0;
+        } else if (value instanceof Enum<?> constant) {
+            return hashText(constant.name());
+        } else if (isDefinedByText(value)) {
+            return hashText(value.toString());
+        } else if (depth > MAX_DEPTH) {
+            return OPAQUE;
+        }
+        Long earlier = known.putIfAbsent(value, OPAQUE);
+        if (earlier != null) {
+            return earlier;
+        }
+        long hash = application.contains(value.getClass()) ? hashOwnObject(value, depth) : hashContainer(value, depth);
+        known.put(value, hash);
+        return hash;
+    }
+
+    /** A lambda has no name that is the same in all JVMs. */
+    private long hashOwnObject(Object object, int depth) {
+        long hash =
+                object.getClass().isHidden() ? 0 : hashText(object.getClass().getName());
+        for (Field field : fields(object.getClass())) {
+            hash = combine(hash, hashField(field, object, depth));
+        }
+        return hash;
+    }
+
+    /** Only lists and arrays have an order that is the same in all JVMs. */
+    private long hashContainer(Object container, int depth) throws ReflectiveOperationException {
+        boolean isOrdered = !(container instanceof Map || container instanceof Collection) || container instanceof List;
+        long hash = OPAQUE;
+        for (Object element : elements(container)) {
+            long next = hash(element, depth + 1);
+            hash = isOrdered ? combine(hash, next) : hash + combine(OPAQUE, next);
+        }
+        return hash;
+    }
+
+    /** Other collections than those of the JDK may be remote or lazy, so they are not read. */
+    private static Iterable<?> elements(Object value) throws ReflectiveOperationException {
+        if (value.getClass().isArray()) {
+            return () -> IntStream.range(0, Array.getLength(value))
+                    .mapToObj(at -> Array.get(value, at))
+                    .iterator();
+        } else if (value instanceof Annotation && value instanceof Proxy) {
+            List<Object> elements = new ArrayList<>();
+            for (Method element : ReleaseFingerprint.elementsOf(value)) {
+                element.setAccessible(true);
+                elements.add(element.invoke(value));
+            }
+            return elements;
+        } else if (!isOfJdk(value)) {
+            return List.of();
+        } else if (value instanceof Collection<?> collection) {
+            return collection;
+        } else if (value instanceof Map<?, ?> map) {
+            return () -> map.entrySet().stream()
+                    .<Object>map(entry -> Arrays.asList(entry.getKey(), entry.getValue()))
+                    .iterator();
+        } else if (value instanceof Optional<?> optional) {
+            return optional.stream().toList();
+        }
+        return value instanceof AtomicReference<?> reference
+                ? Optional.ofNullable(reference.get()).stream().toList()
+                : List.of();
+    }
+
+    /** Numbers, strings, paths, addresses, times and the like. */
+    private static boolean isDefinedByText(Object value) {
+        return isOfJdk(value)
+                && (value instanceof Comparable
+                        || value instanceof Number
+                        || value instanceof AtomicBoolean
+                        || value instanceof Pattern
+                        || value instanceof ZoneId
+                        || value instanceof Period
+                        || value instanceof Locale
+                        || value instanceof Currency
+                        || ReleaseFingerprint.isParameter(value.getClass()));
+    }
+
+    private static boolean isOfJdk(Object value) {
+        return value.getClass().getClassLoader() == null;
+    }
+
+    private static long hashText(String text) {
+        return text.chars().asLongStream().reduce(OPAQUE, FieldHashes::combine);
+    }
+
+    /** Uses the finalizer of SplitMix64, so that sums of different hashes rarely collide. */
+    private static long combine(long hash, long next) {
+        long mixed = hash * 0x9e3779b97f4a7c15L + next;
+        mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
+        mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
+        return mixed ^ (mixed >>> 31);
+    }
+}

@@ -1,0 +1,84 @@
+package org.consort.services.machine;
+
+import java.util.Optional;
+import org.consort.Group.Condition.Kind;
+import org.consort.Registration;
+import org.consort.services.machine.Inventory.Warehouse;
+import org.junit.jupiter.api.Test;
+
+/** A changed rule that neither the fingerprint nor any result reveals is still a condition. */
+class DifferingFieldsTest extends InventoryFixture {
+
+    private static Warehouse reconfigured() {
+        Warehouse object = new Warehouse(100);
+        object.leastPerOrder = 20;
+        return object;
+    }
+
+    private void assertWarns(int at) {
+        assertCondition(at, Kind.MODEL_DEGRADED, "other values in the fields [leastPerOrder]");
+    }
+
+    @Test
+    void a_reconfigured_replica_warns_before_the_first_call_and_after_the_other_replica_has_stopped() {
+        Registration old = start(0, new Warehouse(100));
+        Registration changed = start(1, reconfigured());
+        assertWarns(1);
+
+        old.close();
+        cluster.settle();
+        assertWarns(1);
+
+        changed.close();
+        cluster.settle();
+        assertHealthy();
+    }
+
+    @Test
+    void a_reconfigured_replica_warns_if_it_replays_calls_after_a_crash() {
+        startAll();
+        cluster.settled(proxy(0).reserveSilently(10));
+        cluster.restart();
+
+        start(0, reconfigured());
+
+        assertWarns(0);
+    }
+
+    @Test
+    void a_new_configuration_after_a_planned_stop_is_no_condition() {
+        Registration old = start(0, new Warehouse(100));
+        cluster.settled(proxy(0).reserveSilently(10));
+        old.close();
+        cluster.settle();
+
+        start(0, reconfigured());
+
+        assertReserved(10);
+        assertHealthy();
+    }
+
+    @Test
+    void the_state_of_an_object_that_is_registered_again_is_no_difference() {
+        Warehouse used = new Warehouse(100);
+        start(0, new Warehouse(100));
+        Registration first = start(1, used);
+        reserve(1, 10);
+        first.close();
+        cluster.settle();
+
+        start(1, used);
+
+        assertHealthy();
+    }
+
+    @Test
+    void the_fields_of_a_named_release_are_not_compared() {
+        release = Optional.of("1.0");
+
+        start(0, new Warehouse(100));
+        start(1, reconfigured());
+
+        assertHealthy();
+    }
+}

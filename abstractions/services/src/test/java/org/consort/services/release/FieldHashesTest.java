@@ -1,0 +1,99 @@
+package org.consort.services.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class FieldHashesTest {
+
+    private static final class Holder {
+        Object value;
+        transient Object ignored = new AtomicInteger(System.identityHashCode(this));
+
+        Holder(Object value) {
+            this.value = value;
+        }
+    }
+
+    private static Map<String, Long> hashes(Object value) {
+        return FieldHashes.of(new Holder(value));
+    }
+
+    static Stream<IntFunction<Object>> values() {
+        return Stream.of(
+                n -> n,
+                n -> "region " + n,
+                n -> Path.of("rules-" + n),
+                n -> LocalDate.ofEpochDay(n),
+                n -> Pattern.compile("a{" + n + "}"),
+                n -> Thread.State.values()[n],
+                n -> new int[] {n},
+                n -> List.of(n, 3 - n),
+                n -> Set.of("blocked " + n),
+                n -> Map.of("tea", n, "milk", 3 - n),
+                n -> Optional.of("EUR" + n),
+                n -> new AtomicInteger(n),
+                n -> new AtomicReference<>("mode " + n),
+                n -> new Holder(List.of(new Holder(n))),
+                n -> (IntPredicate) quantity -> quantity < n);
+    }
+
+    @ParameterizedTest
+    @MethodSource("values")
+    void a_hash_changes_only_with_the_value(IntFunction<Object> value) {
+        assertEquals(hashes(value.apply(1)), hashes(value.apply(1)));
+        assertNotEquals(hashes(value.apply(1)), hashes(value.apply(2)));
+    }
+
+    @Test
+    void the_order_of_a_set_does_not_matter() {
+        assertEquals(hashes(new LinkedHashSet<>(List.of("a", "b"))), hashes(new LinkedHashSet<>(List.of("b", "a"))));
+    }
+
+    @Test
+    void cycles_and_long_chains_end() {
+        List<Object> cycle = new ArrayList<>();
+        cycle.add(cycle);
+        Holder chain = new Holder(cycle);
+        for (int links = 0; links < 100_000; links++) {
+            chain = new Holder(chain);
+        }
+
+        assertEquals(Set.of("value"), hashes(List.of(cycle, chain)).keySet());
+    }
+
+    @Test
+    void a_collection_that_is_not_of_the_jdk_is_not_read() {
+        List<Object> remote = new AbstractList<>() {
+            @Override
+            public Object get(int index) {
+                throw new AssertionError("read");
+            }
+
+            @Override
+            public int size() {
+                throw new AssertionError("read");
+            }
+        };
+
+        assertEquals(Set.of("value"), hashes(remote).keySet());
+    }
+}
