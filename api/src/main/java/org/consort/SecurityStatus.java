@@ -25,7 +25,7 @@ public record SecurityStatus(
     /**
      * A one-way link between this node and a peer.
      *
-     * @param transport the type of the transport, for example {@code tcp}
+     * @param transport the name of the transport, for example {@code tcp}
      * @param isOutgoing whether this node has dialled the link, and sends on it
      * @param secret the name that the link's secret has in this node's file; empty at {@link SecurityLevel#NONE}
      */

@@ -33,6 +33,14 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * True if each peer has to prove its member name with a certificate, as in TLS. A group that is configured with
+     * such a transport uses no transport without this check.
+     */
+    default boolean verifiesNames() {
+        return false;
+    }
+
+    /**
      * Statistics since the transport was opened, for operators and for monitoring. The names depend on the transport.
      */
     default Map<String, String> statistics() {

@@ -157,6 +157,7 @@ public final class ConsortNode implements Node {
         GroupSecurity security =
                 GroupSecurity.read(group.name(), checked.security(), () -> counters.add(Count.FRAMES_FORGED));
         Transport transport = modules.transport(group.transport());
+        security.setConfiguredTransport(group.transport(), transport);
         security.refusal(group.transport(), transport).ifPresent(why -> {
             throw new IllegalArgumentException("group " + group.name() + ": " + why);
         });
@@ -321,6 +322,11 @@ public final class ConsortNode implements Node {
      */
     public static boolean tightenSecurity(Group group, GroupSettings next) {
         return ((HostedGroup) group).tightenSecurity(next);
+    }
+
+    /** Tells a group which transport its configuration names now. If that transport has TLS, all links need TLS. */
+    public static void setConfiguredTransport(Group group, String name, Transport transport) {
+        ((HostedGroup) group).context().security().setConfiguredTransport(name, transport);
     }
 
     /** Raises or clears the condition that the configured security settings are not in effect. */

@@ -193,7 +193,8 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
                     groupContext.channelRequest(self()),
                     new CrossThreadHandler(new MemberChannelHandler(groupContext, this, own, learned)));
         } catch (RuntimeException e) {
-            if (!groupContext.modules().openTransports().containsKey(on)) {
+            Transport open = groupContext.modules().openTransports().get(on);
+            if (open == null || groupContext.security().refusal(on, open).isPresent()) {
                 status.setTransport(groupContext.requestedSettings().transport());
             }
             // Most often, the channel of the previous incarnation is not quite closed yet.

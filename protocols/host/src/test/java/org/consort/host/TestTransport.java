@@ -48,6 +48,11 @@ final class TestTransport implements Transport {
     }
 
     @Override
+    public boolean verifiesNames() {
+        return type.equals("tls");
+    }
+
+    @Override
     public String address() {
         return address;
     }

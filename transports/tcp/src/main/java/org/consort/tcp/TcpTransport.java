@@ -86,6 +86,11 @@ final class TcpTransport implements Transport {
     }
 
     @Override
+    public boolean verifiesNames() {
+        return settings.tls().isPresent();
+    }
+
+    @Override
     public Channel open(ChannelRequest request, ChannelHandler handler) {
         context.tls().ifPresent(tls -> tls.requireName(request.self()));
         return channels.open(request, address, () -> {

@@ -63,10 +63,25 @@ class TlsSecurityLevelTest {
         assertLinks(a, member("b", SecureTransports::unprotected));
     }
 
+    @Test
+    void a_node_that_is_configured_with_tls_denies_links_on_its_plain_transport() {
+        Transport tls = Nodes.open(Nodes.tls(authority, folder.resolve("a.p12")));
+        transports.add(tls);
+        Map<String, String> plain = Map.of("handshake.ms", "30000");
+
+        assertDenyEachOther(
+                member("a", SecureTransports.beside(tls, Nodes.open(plain))),
+                member("b", SecureTransports.unprotected(Nodes.open(plain))));
+    }
+
     private Member member(String name, UnaryOperator<Transport> security) {
         Map<String, String> settings = new HashMap<>(Nodes.tls(authority, folder.resolve(name + ".p12")));
         settings.put("handshake.ms", "30000");
         Transport transport = security.apply(Nodes.open(settings));
+        return member(name, transport);
+    }
+
+    private Member member(String name, Transport transport) {
         transports.add(transport);
         MemberId id = new MemberId(name, 1);
         RecordingHandler events = Nodes.recorder();

@@ -121,19 +121,52 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         Optional<Group> group = joined();
         if (group.isEmpty()) {
             join(resolve(next));
-        } else if (!applied.equals(Optional.of(next))) {
-            applied = Optional.empty();
-            try {
-                changeSecurity(group.get(), next);
-                change(group.get(), resolve(next));
-            } finally {
-                joined().ifPresent(member -> ConsortNode.setSecurityEditPending(
-                        member,
-                        !GroupConfiguration.haveSameSecurity(
-                                inEffect.orElseThrow().current(), next)));
-            }
+        } else {
+            changeRunning(group.get(), next);
         }
         return edits.flatMap(StackEdits::difference);
+    }
+
+    private void changeRunning(Group group, Map<String, String> next) {
+        try {
+            followConfiguredTransport(group, next);
+            if (!applied.equals(Optional.of(next))) {
+                applied = Optional.empty();
+                changeSecurity(group, next);
+                change(group, resolve(next));
+            }
+        } finally {
+            joined().ifPresent(member -> ConsortNode.setSecurityEditPending(member, !hasSecurityOf(next)));
+        }
+    }
+
+    private boolean hasSecurityOf(Map<String, String> configured) {
+        Map<String, String> current = inEffect.orElseThrow().current();
+        return GroupConfiguration.haveSameSecurity(current, configured) && !lacksConfiguredTls(current, configured);
+    }
+
+    /**
+     * The configured transport decides whether links need TLS. An edit that moves the group to TLS takes effect when
+     * the group has moved. A missing line changes nothing, because the file may be half written.
+     */
+    private void followConfiguredTransport(Group group, Map<String, String> next) {
+        if (!next.getOrDefault("transport", "").isEmpty()
+                && !lacksConfiguredTls(inEffect.orElseThrow().current(), next)) {
+            transportOf(next)
+                    .ifPresent(transport -> ConsortNode.setConfiguredTransport(
+                            group, GroupConfiguration.value(next, "transport"), transport));
+        }
+    }
+
+    /** Whether the configured transport has TLS, and the stack in effect has another transport that may lack it. */
+    private boolean lacksConfiguredTls(Map<String, String> current, Map<String, String> configured) {
+        return transportOf(configured).filter(Transport::verifiesNames).isPresent()
+                && transportOf(current).filter(Transport::verifiesNames).isEmpty();
+    }
+
+    private Optional<Transport> transportOf(Map<String, String> configuration) {
+        return Optional.ofNullable(
+                node.modules().openTransports().get(GroupConfiguration.value(configuration, "transport")));
     }
 
     private void follow(Group group) {
@@ -264,7 +297,12 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     private void join(StackRecord with) {
-        GroupSettings settings = GroupConfiguration.read(with.current());
+        // The recorded stack must not take the node from its configured TLS to a transport without it.
+        GroupSettings settings = GroupConfiguration.read(
+                lacksConfiguredTls(with.current(), with.configured())
+                        ? GroupConfiguration.withTransport(
+                                with.current(), GroupConfiguration.value(with.configured(), "transport"))
+                        : with.current());
         GroupServices joined;
         // A module that comes or goes meanwhile has to find the group.
         synchronized (this) {
@@ -364,6 +402,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     @Override
     public void moduleAdded(Object module) {
         joined().ifPresentOrElse(group -> add(module, group), this::retry);
+        if (module instanceof Transport) {
+            // The configured transport may have gained or lost TLS.
+            retry();
+        }
     }
 
     private void add(Object module, Group group) {

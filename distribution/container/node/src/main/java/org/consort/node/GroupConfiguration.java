@@ -95,6 +95,12 @@ public final class GroupConfiguration {
         return withSeeds(all, namedSeeds(given));
     }
 
+    /** The same configuration with another transport, as in {@link #withStack}. */
+    static Map<String, String> withTransport(Map<String, String> given, String transport) {
+        ProtocolStack stack = stack(given);
+        return withStack(given, new ProtocolStack(stack.protocol(), transport, stack.settings()));
+    }
+
     /** The same configuration with the security settings of another version. */
     static Map<String, String> withSecurity(Map<String, String> given, Map<String, String> version) {
         Map<String, String> all = new TreeMap<>(given);

@@ -49,6 +49,14 @@ public final class SecureTransports {
         return GroupSecurity.read("g", SecuritySettings.of(settings), () -> {}).over(open);
     }
 
+    /** A transport at the security level {@code none}, for a group that is configured with another transport. */
+    public static Transport beside(Transport configured, Transport open) {
+        GroupSecurity security =
+                GroupSecurity.read("g", SecuritySettings.of(new Settings("the contract", Map.of())), () -> {});
+        security.setConfiguredTransport("configured", configured);
+        return security.over(open);
+    }
+
     private static Transport at(Transport open, String level, String secret, Runnable forged) {
         try {
             // Only its owner can read this file, as is required of a file of secrets.

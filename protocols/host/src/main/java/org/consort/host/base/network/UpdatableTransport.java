@@ -10,13 +10,17 @@ import org.consort.spi.transport.Transport;
 /** The transport of one group: stays the same while the bundle behind it is updated. Any thread. */
 public final class UpdatableTransport implements Transport {
 
+    private final String name;
+    private volatile boolean verifiesNames;
     private volatile String type;
     private volatile String address;
     private final GroupSecurity security;
     private Optional<Transport> present;
     private Optional<UpdatableChannel> open = Optional.empty();
 
-    public UpdatableTransport(Transport transport, GroupSecurity security) {
+    public UpdatableTransport(String name, Transport transport, GroupSecurity security) {
+        this.name = name;
+        this.verifiesNames = transport.verifiesNames();
         this.security = security;
         this.type = transport.type();
         this.address = transport.address();
@@ -32,6 +36,11 @@ public final class UpdatableTransport implements Transport {
     @Override
     public String address() {
         return address;
+    }
+
+    @Override
+    public boolean verifiesNames() {
+        return verifiesNames;
     }
 
     public synchronized boolean isOf(Object module) {
@@ -53,7 +62,7 @@ public final class UpdatableTransport implements Transport {
             throw new IllegalStateException("transport '" + type + "' is being replaced");
         }
         UpdatableChannel channel = new UpdatableChannel(request, handler, this::closed);
-        security.over(present.get()).open(request, channel);
+        security.over(name, present.get()).open(request, channel);
         open = Optional.of(channel);
         return channel;
     }
@@ -72,11 +81,12 @@ public final class UpdatableTransport implements Transport {
      * have ended.
      */
     public synchronized void enter(Transport next) {
+        verifiesNames = next.verifiesNames();
         type = next.type();
         address = next.address();
         present = Optional.of(next);
         if (open.isPresent() && open.get().isAway()) {
-            security.over(next).open(open.get().request(), open.get());
+            security.over(name, next).open(open.get().request(), open.get());
         }
     }
 

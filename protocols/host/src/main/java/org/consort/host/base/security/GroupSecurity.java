@@ -28,6 +28,9 @@ public final class GroupSecurity {
     private volatile int version;
     private volatile String fileError = "";
     private volatile boolean isEditPending;
+    /** The name of the group's configured transport if it has TLS; otherwise empty. */
+    private volatile String tlsTransport = "";
+
     private Reading lastReading = new Reading(Keyring.EMPTY, "");
 
     /** The content of the file of secrets, or the reason why it can't be used. */
@@ -68,13 +71,36 @@ public final class GroupSecurity {
                 settings.secrets().isEmpty() ? Keyring.EMPTY : Keyring.read(Path.of(settings.secrets())));
     }
 
-    /** Returns a transport whose channels enforce the policy. */
+    /** Returns a transport whose channels enforce the policy. Its name is its type. */
     public Transport over(Transport open) {
-        return new SecureTransport(open, this);
+        return over(open.type(), open);
+    }
+
+    /** Returns a transport of this name whose channels enforce the policy. */
+    public Transport over(String name, Transport open) {
+        return new SecureTransport(name, open, this);
     }
 
     /** Why the group must not use the transport of this name; empty if it may. */
     public Optional<String> refusal(String name, Transport transport) {
+        return tlsRefusal(name, transport.verifiesNames()).or(() -> exposure(name, transport));
+    }
+
+    private Optional<String> tlsRefusal(String name, boolean verifiesNames) {
+        String configured = tlsTransport;
+        return verifiesNames || configured.isEmpty() || configured.equals(name)
+                ? Optional.empty()
+                : Optional.of("transport '" + name + "' has no TLS, but this node is configured with transport="
+                        + configured + ", which requires certificates. To allow links without certificates, set transport="
+                        + name + " for the group");
+    }
+
+    /**
+     * Why the group must not even open a channel on this transport; empty if it may. A channel that only lacks TLS
+     * stays open and denies all links, because a node that finds nobody at its seeds could found the group a second
+     * time.
+     */
+    public Optional<String> exposure(String name, Transport transport) {
         SecuritySettings settings = settings();
         if (settings.minimum() != SecurityLevel.NONE || !transport.isExposed() || settings.unprotected()) {
             return Optional.empty();
@@ -105,6 +131,18 @@ public final class GroupSecurity {
             channels.forEach(SecureChannel::reconcileSoon);
         }
         return true;
+    }
+
+    /**
+     * Applies the group's setting {@code transport}. If that transport has TLS, links over transports without TLS are
+     * closed and denied from now on, whichever transport a peer or the log names.
+     */
+    public synchronized void setConfiguredTransport(String name, Transport transport) {
+        String next = transport.verifiesNames() ? name : "";
+        if (!next.equals(tlsTransport)) {
+            tlsTransport = next;
+            channels.forEach(SecureChannel::reconcileSoon);
+        }
     }
 
     /** Notes whether the node's configuration has other security settings than those in effect. */
@@ -160,6 +198,15 @@ public final class GroupSecurity {
         return policy;
     }
 
+    /** The policy for the links of one transport. */
+    LinkPolicy policy(String transport, boolean verifiesNames) {
+        LinkPolicy current = policy;
+        Optional<String> refusal = tlsRefusal(transport, verifiesNames);
+        return refusal.isEmpty()
+                ? current
+                : new LinkPolicy(current.group(), current.settings(), current.keyring(), refusal);
+    }
+
     void opened(SecureChannel channel) {
         channels.add(channel);
     }
@@ -191,7 +238,7 @@ public final class GroupSecurity {
                                 .noneMatch(isMember),
                 current.keyring().names(),
                 channels.stream()
-                        .flatMap(channel -> channel.links(current))
+                        .flatMap(SecureChannel::links)
                         .sorted(Comparator.comparing(link -> link.peer().name()))
                         .toList());
     }
@@ -209,7 +256,7 @@ public final class GroupSecurity {
     public String unappliedWarning() {
         if (isEditPending) {
             return "the configured security settings are not in effect, and this node still accepts level "
-                    + settings().minimum() + ": 'consort status' and the log say why";
+                    + settings().minimum() + (tlsTransport.isEmpty() ? " without requiring TLS" : "") + ": 'consort status' and the log say why";
         } else if (settings().level() == SecurityLevel.NONE) {
             return "";
         }

@@ -8,8 +8,14 @@ import org.consort.spi.transport.LinkAuthenticator.Denied;
 /**
  * Which links a node accepts for a group. It follows from the node's settings and its file of secrets alone, and never
  * from what a peer or the log says. Immutable.
+ *
+ * @param transportRefusal why no link is accepted on the transport that this policy is for; empty if links are accepted
  */
-record LinkPolicy(String group, SecuritySettings settings, Keyring keyring) {
+record LinkPolicy(String group, SecuritySettings settings, Keyring keyring, Optional<String> transportRefusal) {
+
+    LinkPolicy(String group, SecuritySettings settings, Keyring keyring) {
+        this(group, settings, keyring, Optional.empty());
+    }
 
     /** The protection of an outgoing link, unless the peer has a weaker level. */
     Protection preferred() {
@@ -33,7 +39,8 @@ record LinkPolicy(String group, SecuritySettings settings, Keyring keyring) {
 
     /** Whether a link may carry frames. Its handshake may have followed an earlier policy. */
     boolean permits(MemberId peer, Protection protection) {
-        return isListed(peer)
+        return transportRefusal.isEmpty()
+                && isListed(peer)
                 && !protection.level().isWeakerThan(settings.minimum())
                 && protection.secret().stream()
                         .allMatch(secret -> keyring.nameOf(secret).isPresent());
@@ -49,8 +56,11 @@ record LinkPolicy(String group, SecuritySettings settings, Keyring keyring) {
                 .orElseThrow(() -> new Denied("its first secret is none of this node's secrets " + keyring.names()));
     }
 
-    /** Enforces {@code security.members}. */
+    /** Enforces {@code security.members}, and the refusal of a transport on which a peer could claim any name. */
     void requireListed(MemberId peer) throws Denied {
+        if (transportRefusal.isPresent()) {
+            throw new Denied(transportRefusal.get());
+        }
         if (!isListed(peer)) {
             throw new Denied("'" + peer.name() + "' is not among security.members " + settings.members());
         }

@@ -34,10 +34,11 @@ import org.slf4j.LoggerFactory;
 final class SecureChannel extends ForwardingChannelHandler implements Channel, KeyExchange.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(SecureChannel.class);
-    private static final String REVOKED = "this node no longer accepts the link's security level or secret";
+    private static final String REVOKED = "this node no longer accepts the link's transport, security level or secret";
 
     private final GroupSecurity security;
     private final String transport;
+    private final boolean verifiesNames;
     private final ChannelRequest request;
     private final Map<MemberId, Destination> destinations = new ConcurrentHashMap<>();
     private final Map<MemberId, SecureLink> outgoing = new ConcurrentHashMap<>();
@@ -53,11 +54,17 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     private boolean isClosed;
     private @Nullable Channel inner;
 
-    /** @param transport the type of the transport */
-    SecureChannel(GroupSecurity security, String transport, ChannelRequest request, ChannelHandler handler) {
+    /** @param transport the name of the transport */
+    SecureChannel(
+            GroupSecurity security,
+            String transport,
+            boolean verifiesNames,
+            ChannelRequest request,
+            ChannelHandler handler) {
         super(handler);
         this.security = security;
         this.transport = transport;
+        this.verifiesNames = verifiesNames;
         this.request = request;
     }
 
@@ -73,6 +80,11 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     SecureChannel over(Channel channel) {
         inner = channel;
         return this;
+    }
+
+    /** The current policy for the links of this channel. Any thread. */
+    LinkPolicy policy() {
+        return security.policy(transport, verifiesNames);
     }
 
     private Channel inner() {
@@ -126,7 +138,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     }
 
     private void reconcile() {
-        LinkPolicy policy = security.policy();
+        LinkPolicy policy = policy();
         incoming.forEach((peer, link) -> {
             if (!link.isPermittedBy(policy)) {
                 inner().cut(peer, REVOKED);
@@ -179,8 +191,9 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
 
     // ---- the status; any thread
 
-    /** The links that may carry frames under this policy. */
-    Stream<SecurityStatus.Link> links(LinkPolicy policy) {
+    /** The links that may carry frames now. */
+    Stream<SecurityStatus.Link> links() {
+        LinkPolicy policy = policy();
         return Stream.concat(links(policy, true), links(policy, false));
     }
 
@@ -217,7 +230,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     @Override
     public Offer offer(MemberId to, Frame frame) {
         SecureLink link = outgoing.get(to);
-        if (link == null || !link.isPermittedBy(security.policy())) {
+        if (link == null || !link.isPermittedBy(policy())) {
             return isClosed ? Offer.CLOSED : Offer.UNREACHABLE;
         }
         if (link.waiting != null) {
@@ -299,7 +312,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     @Override
     public boolean isWritable(MemberId to) {
         SecureLink link = outgoing.get(to);
-        return link != null && link.waiting == null && link.isPermittedBy(security.policy()) && inner().isWritable(to);
+        return link != null && link.waiting == null && link.isPermittedBy(policy()) && inner().isWritable(to);
     }
 
     @Override
@@ -308,7 +321,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
             throw new IllegalArgumentException(
                     "a crash report of " + content.length + " bytes; at most " + REPORT_LIMIT_BYTES);
         }
-        return inner().crashReport(SignedReport.sign(security.policy(), request.self(), content));
+        return inner().crashReport(SignedReport.sign(policy(), request.self(), content));
     }
 
     @Override
@@ -331,7 +344,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     @Override
     public void frame(MemberId from, Slab slab, int offset, int length) {
         SecureLink link = incoming.get(from);
-        if (link == null || !link.isPermittedBy(security.policy())) {
+        if (link == null || !link.isPermittedBy(policy())) {
             return;
         }
         if (link.cipher == null) {
@@ -388,7 +401,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         SecureLink link = outgoing.get(peer);
         Slab waiting = link == null ? null : link.waiting;
         if (link != null && waiting != null) {
-            if (!link.isPermittedBy(security.policy()) || send(peer, waiting, link.waitingLength) == Offer.BUSY) {
+            if (!link.isPermittedBy(policy()) || send(peer, waiting, link.waitingLength) == Offer.BUSY) {
                 return;
             }
             link.releaseWaiting();
@@ -400,7 +413,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     public void reported(MemberId peer, byte[] signed) {
         byte[] content;
         try {
-            content = SignedReport.verify(security.policy(), peer, signed);
+            content = SignedReport.verify(policy(), peer, signed);
         } catch (LinkAuthenticator.Denied e) {
             security.countForgery();
             if (!warned) {

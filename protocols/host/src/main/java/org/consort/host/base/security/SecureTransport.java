@@ -10,10 +10,12 @@ import org.consort.spi.transport.Transport;
 /** A transport as one group uses it: each channel has a {@link SecureChannel} in front of it. */
 final class SecureTransport implements Transport {
 
+    private final String name;
     private final Transport open;
     private final GroupSecurity security;
 
-    SecureTransport(Transport open, GroupSecurity security) {
+    SecureTransport(String name, Transport open, GroupSecurity security) {
+        this.name = name;
         this.open = open;
         this.security = security;
     }
@@ -30,8 +32,8 @@ final class SecureTransport implements Transport {
 
     @Override
     public Channel open(ChannelRequest request, ChannelHandler handler) {
-        SecureChannel channel = new SecureChannel(security, type(), request, handler);
-        KeyExchange guard = new KeyExchange(security::policy, channel);
+        SecureChannel channel = new SecureChannel(security, name, verifiesNames(), request, handler);
+        KeyExchange guard = new KeyExchange(channel::policy, channel);
         ChannelRequest guarded = new ChannelRequest(
                 request.group(),
                 request.self(),
@@ -45,6 +47,11 @@ final class SecureTransport implements Transport {
     @Override
     public boolean isExposed() {
         return open.isExposed();
+    }
+
+    @Override
+    public boolean verifiesNames() {
+        return open.verifiesNames();
     }
 
     @Override

@@ -54,7 +54,14 @@ public final class TransportRedirect {
                     context.name(),
                     transport,
                     e.getMessage());
-            context.execute(() -> opening = false);
+            context.execute(() -> failed(why + ", but this node can't use that transport: " + e.getMessage()));
+        }
+    }
+
+    private void failed(String why) {
+        opening = false;
+        if (context.isJoining() && !hasSponsor.getAsBoolean()) {
+            context.explain(why);
         }
     }
 

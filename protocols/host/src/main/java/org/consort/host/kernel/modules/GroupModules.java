@@ -54,7 +54,7 @@ public final class GroupModules {
     }
 
     private synchronized UpdatableTransport replaceable(String name, Transport transport) {
-        return transports.computeIfAbsent(name, unknown -> new UpdatableTransport(transport, security));
+        return transports.computeIfAbsent(name, unknown -> new UpdatableTransport(name, transport, security));
     }
 
     private synchronized boolean hasReplaceable(String name) {
@@ -73,11 +73,11 @@ public final class GroupModules {
         return registry.hasTransport(name) || hasReplaceable(name);
     }
 
-    /** The transports that the group has used at this node, and the open transports that it may use. */
+    /** The transports that the group has used at this node, and the open transports on which it may answer. */
     public synchronized Map<String, Transport> openTransports() {
         Map<String, Transport> open = new TreeMap<>(transports);
         registry.openTransports().forEach((name, transport) -> {
-            if (security.refusal(name, transport).isEmpty()) {
+            if (security.exposure(name, transport).isEmpty()) {
                 open.put(name, replaceable(name, transport));
             }
         });
@@ -94,7 +94,7 @@ public final class GroupModules {
         Map<String, Transport> present = registry.openTransports();
         return transports.entrySet().stream()
                 .filter(each -> each.getValue().isAway() && present.get(each.getKey()) == next)
-                .filter(each -> security.refusal(each.getKey(), next).isEmpty())
+                .filter(each -> security.exposure(each.getKey(), next).isEmpty())
                 .map(Map.Entry::getValue)
                 .findFirst();
     }
