@@ -462,6 +462,17 @@ public interface Group extends Messenger {
      */
     boolean isOperator(String member);
 
+    /**
+     * Signs some content with each secret of this node. A record in the group's state that has any of these signatures
+     * was written by a node that knew a secret, even if strangers could write to the state at some time. A signature is
+     * valid only in a group of this name, and only while its secret is in the keyring, so a record that must outlast a
+     * change of the secret has to get the new signatures in time. Does not block.
+     *
+     * @param content should begin with its purpose, so that a signature can't be used for another purpose
+     * @return one HMAC-SHA256 in hexadecimal for each secret, in the order of the keyring; empty without secrets
+     */
+    List<String> sign(byte[] content);
+
     /** This node's security level, and the level and secret that each of its links uses now. Does not block. */
     SecurityStatus security();
 

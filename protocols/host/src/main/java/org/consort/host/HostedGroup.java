@@ -595,6 +595,11 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     }
 
     @Override
+    public List<String> sign(byte[] content) {
+        return groupContext.security().sign(content);
+    }
+
+    @Override
     public boolean isOperator(String member) {
         return groupContext.security().mayChange(member);
     }

@@ -1,6 +1,9 @@
 package org.consort.features.machine;
 
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Function;
+import org.consort.feature.FeatureDefinition;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
@@ -18,16 +21,33 @@ final class Entries {
         /** A member's timer says that a round has taken too long. */
         EXPIRE,
         /** A member has no runtime any more. */
-        WITHDRAW
+        WITHDRAW,
+        /** A member has signed installed features with a new secret. */
+        SIGN
     }
+
+    /** New signatures for the installed feature of this name. */
+    record Renewal(String feature, Signatures signatures) {}
 
     private Entries() {}
 
-    /** @param token identifies the caller at the submitting member */
-    static ByteBuffer propose(long token, Proposal proposal) {
+    /**
+     * @param token identifies the caller at the submitting member
+     * @param signer signs each feature of the proposal
+     */
+    static ByteBuffer propose(long token, Proposal proposal, Function<FeatureDefinition, Signatures> signer) {
         ByteWriter out = begin(Kind.PROPOSE).putLong(token);
         proposal.write(out);
+        proposal.features().features().forEach(feature -> signer.apply(feature).write(out));
         return out.buffer();
+    }
+
+    /** @param revision that of the installed features */
+    static ByteBuffer sign(long revision, List<Renewal> renewals) {
+        return begin(Kind.SIGN)
+                .putLong(revision)
+                .putList(renewals, (to, each) -> each.signatures().write(to.putText(each.feature())))
+                .buffer();
     }
 
     static ByteBuffer chunk(long deployment, Jars.Chunk chunk, ByteBuffer jar) {

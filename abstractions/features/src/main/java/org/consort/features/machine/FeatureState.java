@@ -43,6 +43,9 @@ final class FeatureState {
     private static final int HISTORY_RECORDS = 256;
 
     private final SortedMap<MemberId, MemberStatus> statuses = new TreeMap<>();
+    /** For the installed and the proposed features, by {@linkplain Signatures#subject subject}. */
+    private final Map<FeatureDefinition, Signatures> signatures = new HashMap<>();
+
     private FeatureSet installed = FeatureSet.EMPTY;
     private Jars jars = Jars.EMPTY;
     private Optional<Rollout> rollout = Optional.empty();
@@ -75,9 +78,10 @@ final class FeatureState {
     /**
      * Begins a deployment.
      *
+     * @param signed the signatures of each feature of the proposal, in the same order
      * @throws DeclinedException if it can't begin
      */
-    void propose(long index, MemberId submitter, Proposal proposal) {
+    void propose(long index, MemberId submitter, Proposal proposal, List<Signatures> signed) {
         if (rollout.isPresent()) {
             Deployment other = rollout.get().describe();
             throw new DeclinedException(
@@ -95,6 +99,20 @@ final class FeatureState {
                 .orElse(names(proposed));
         long missing = jars.missing(proposed).mapToLong(Jars.Chunk::length).sum();
         rollout = Optional.of(new Rollout(index, submitter, proposal, label, proposed, missing));
+        for (int i = 0; i < signed.size(); i++) {
+            sign(proposal.features().features().get(i), signed.get(i));
+        }
+    }
+
+    /** Adds signatures to the installed features, unless these have changed since that revision. */
+    void renew(long revision, List<Entries.Renewal> renewals) {
+        if (revision == installed.revision()) {
+            renewals.forEach(each -> installed.get(each.feature()).ifPresent(found -> sign(found, each.signatures())));
+        }
+    }
+
+    private void sign(FeatureDefinition feature, Signatures added) {
+        signatures.put(Signatures.subject(feature), signatures(feature).with(added));
     }
 
     private FeatureSet restored(Proposal proposal) {
@@ -249,6 +267,7 @@ final class FeatureState {
     private Deployment end(Rollout current) {
         rollout = Optional.empty();
         jars = jars.retain(installed);
+        signatures.keySet().retainAll(known().map(Signatures::subject).toList());
         Deployment result = current.describe();
         if (!result.dryRun()) {
             List<Deployment> longer = new ArrayList<>(history);
@@ -276,6 +295,16 @@ final class FeatureState {
 
     FeatureSet installed() {
         return installed;
+    }
+
+    Signatures signatures(FeatureDefinition feature) {
+        return signatures.getOrDefault(Signatures.subject(feature), Signatures.NONE);
+    }
+
+    /** The installed features, and then the proposed features. */
+    private Stream<FeatureDefinition> known() {
+        return Stream.concat(
+                installed.features().stream(), rollout.stream().flatMap(each -> each.proposed().features().stream()));
     }
 
     Jars jars() {
@@ -322,6 +351,7 @@ final class FeatureState {
         out.putList(history, FeatureState::write);
         out.putFlag(rollout.isPresent());
         rollout.ifPresent(current -> current.write(out));
+        known().forEach(feature -> signatures(feature).write(out));
         Jars captured = jars;
         return stream -> FORMAT.write(stream, to -> {
             to.putSection(out.buffer());
@@ -341,6 +371,7 @@ final class FeatureState {
                 .forEach(status -> read.statuses.put(status.member(), status));
         read.history = List.copyOf(in.getList(HISTORY_RECORDS, FeatureState::readDeployment));
         read.rollout = in.getFlag() ? Optional.of(Rollout.read(in)) : Optional.empty();
+        read.known().forEach(feature -> read.sign(feature, Signatures.read(in)));
         in.atEnd();
         read.jars = Jars.read(stream);
         return read;

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.consort.Group.Condition;
 import org.consort.View;
 import org.consort.feature.FeatureError;
+import org.consort.feature.FeatureSet;
 import org.consort.models.ModelStateMachine;
 import org.consort.models.Responses;
 import org.consort.spi.ByteReader;
@@ -17,7 +19,8 @@ import org.consort.spi.model.StateMachineContext;
 
 /**
  * Applies the log to the {@link FeatureState}. After each event, it lets the local parts do what the state now asks of
- * this member. While anything is pending, a timer ticks once a second for timeouts and retries.
+ * this member. While the group has features or anything is pending, a timer ticks once a second for timeouts, retries
+ * and changed secrets.
  */
 final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
 
@@ -34,6 +37,7 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
     private final LocalRegistry registry;
     private final Submitter submitter;
     private final RuntimeDriver driver;
+    private final SignatureRenewal renewal;
     private final RetriedEntry expiry;
     private FeatureState state = new FeatureState();
     private boolean ticking;
@@ -45,8 +49,9 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
     FeaturesStateMachine(StateMachineContext context, LocalRegistry registry) {
         super(context, registry.counters());
         this.registry = registry;
-        this.submitter = new Submitter(context, this::act);
+        this.submitter = new Submitter(context, registry.group(), this::act);
         this.driver = new RuntimeDriver(context, registry, submitter, this::act);
+        this.renewal = new SignatureRenewal(context, registry.group());
         this.expiry = new RetriedEntry(context, this::act);
     }
 
@@ -67,6 +72,7 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
             case REPORT -> state.report(entry.sender(), Report.read(in));
             case EXPIRE -> state.expire(in.getLong());
             case WITHDRAW -> withdraw(entry);
+            case SIGN -> renew(in);
         }
         advance(entry.index());
         return NOTHING;
@@ -74,10 +80,21 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
 
     private void propose(Entry entry, ByteReader in) {
         long token = in.getLong();
-        state.propose(entry.index(), entry.sender(), Proposal.read(in));
+        Proposal proposal = Proposal.read(in);
+        List<Signatures> signed = proposal.features().features().stream()
+                .map(feature -> Signatures.read(in))
+                .toList();
+        state.propose(entry.index(), entry.sender(), proposal, signed);
         if (entry.isLocal()) {
             submitter.accepted(token, receipt(entry));
         }
+    }
+
+    private void renew(ByteReader in) {
+        state.renew(
+                in.getLong(),
+                in.getList(
+                        FeatureSet.MAX_FEATURES, from -> new Entries.Renewal(from.getText(), Signatures.read(from))));
     }
 
     private void append(Entry entry, ByteReader in) {
@@ -128,7 +145,8 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
                 .ifPresentOrElse(
                         why -> context().raise(RUNTIME_KEY, new Condition(Condition.Kind.MODEL_FAILED, why)),
                         () -> context().clear(RUNTIME_KEY));
-        if (!ticking && (state.rollout().isPresent() || driver.needsTicks())) {
+        boolean hasFeatures = !state.installed().features().isEmpty();
+        if (!ticking && (hasFeatures || state.rollout().isPresent() || driver.needsTicks())) {
             ticking = true;
             context().callAfter(TICK.toNanos(), 0);
         }
@@ -140,7 +158,8 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
         ticking = false;
         state.rollout().ifPresent(this::checkTimeout);
         submitter.tick();
-        driver.tick();
+        driver.tick(state);
+        renewal.tick(state);
         act();
     }
 

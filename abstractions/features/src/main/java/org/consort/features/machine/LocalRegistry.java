@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Registration;
+import org.consort.feature.FeatureDefinition;
 import org.consort.models.ModelCounters;
 import org.consort.models.ModelRegistry;
 import org.consort.spi.feature.FeatureRuntime;
@@ -66,9 +67,14 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
         }
         return Optional.of(
                 "group '" + group.name() + "' accepts security level none, so anyone who can reach its port"
-                        + " could run code on its members. Remove any feature that you don't know, and then protect the group (docs/operations/security-levels.md). If only trusted users"
+                        + " could run code on its members. Protect the group (docs/operations/security-levels.md). If only trusted users"
                         + " can reach the port, you can instead set features.unprotected = true for the group on every node."
                         + " If this node is the only member, it applies the setting when you restart it, and loses any state in memory");
+    }
+
+    /** Whether this node may run a feature that has these signatures. */
+    boolean trusts(FeatureDefinition feature, Signatures signatures) {
+        return allowsUnprotected || signatures.hasAnyOf(Signatures.of(group, feature));
     }
 
     /** Why this node accepts no deployment from a member; empty if it does. */

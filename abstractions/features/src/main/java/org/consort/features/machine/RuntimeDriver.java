@@ -39,6 +39,9 @@ final class RuntimeDriver {
     private CompletableFuture<?> call = CompletableFuture.completedFuture(0);
     private int ticksToRetry;
 
+    /** The features that were left out of the last task, because they have no valid signature. */
+    private List<FeatureDefinition> held = List.of();
+
     /**
      * True until the log says that a runtime was detached. The next one must wait for that, or it would count as ready
      * at once.
@@ -78,6 +81,7 @@ final class RuntimeDriver {
             stop();
             withdraw();
         }
+        held = List.of();
         runtime = registry.runtime();
         recovery = runtime.map(attached -> new FeatureRecovery(context, attached, submitter, onChange));
     }
@@ -120,11 +124,16 @@ final class RuntimeDriver {
     private CompletableFuture<?> call(Task next, FeatureState state) {
         Optional<Rollout> rollout = state.rollout().filter(each -> each.round() == next.round());
         Optional<Rollout> undecided = rollout.filter(each -> next.operation() != Task.Operation.COMMIT);
-        FeatureSet features = undecided.map(Rollout::proposed).orElse(state.installed());
+        FeatureSet all = undecided.map(Rollout::proposed).orElse(state.installed());
+        held = all.features().stream().filter(each -> !isTrusted(each, state)).toList();
+        // A held feature must not reach the disk either, because this node signs the features that it restores.
+        FeatureSet features = new FeatureSet(
+                all.revision(),
+                all.features().stream().filter(each -> !held.contains(each)).toList());
         Optional<String> refusal = undecided
                 .flatMap(each -> LocalRegistry.operatorRefusal(context, each.submitter()))
                 .or(() -> untrusted(features.runBy(state.member(self).orElseThrow())))
-                .or(() -> features.features().isEmpty() ? Optional.empty() : registry.securityRefusal());
+                .or(() -> all.features().isEmpty() ? Optional.empty() : registry.securityRefusal());
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(new SecurityException(refusal.get()));
         }
@@ -137,6 +146,10 @@ final class RuntimeDriver {
             case START -> RuntimeCalls.guarded(() -> attached.start(goal));
             case COMMIT -> RuntimeCalls.guarded(() -> attached.commit(goal));
         };
+    }
+
+    private boolean isTrusted(FeatureDefinition feature, FeatureState state) {
+        return registry.trusts(feature, state.signatures(feature));
     }
 
     /** Features may have been installed while this member was away, and could not refuse them. */
@@ -163,8 +176,11 @@ final class RuntimeDriver {
                 || recovery.filter(FeatureRecovery::needsTicks).isPresent();
     }
 
-    void tick() {
+    void tick(FeatureState state) {
         reports.retry();
+        if (state.rollout().isEmpty() && held.stream().anyMatch(feature -> isTrusted(feature, state))) {
+            task = Optional.empty();
+        }
         recovery.ifPresent(FeatureRecovery::tick);
         if (ticksToRetry > 0 && --ticksToRetry == 0) {
             task = Optional.empty();
@@ -179,14 +195,23 @@ final class RuntimeDriver {
         }
         return status.map(MemberStatus::problem)
                 .filter(problem -> !problem.isEmpty())
-                .map(problem -> "this node can't run the group's features, and keeps trying: " + problem);
+                .map(problem -> "this node can't run the group's features, and keeps trying: " + problem)
+                .or(this::heldWarning);
+    }
+
+    private Optional<String> heldWarning() {
+        return held.isEmpty()
+                ? Optional.empty()
+                : Optional.of("this node does not run the features " + held + ", because none of its secrets has"
+                        + " signed them. A stranger may have written them while the group accepted security level none."
+                        + " Deploy your own features again with 'consort feature update', and remove the others");
     }
 
     /** Whether this member is not ready because its runtime has failed. A node without a runtime has not failed. */
     boolean hasFailed(FeatureState state) {
         return state.status(self)
                 .filter(status -> !isWithdrawing)
-                .map(status -> !status.problem().isEmpty())
+                .map(status -> !status.problem().isEmpty() || !held.isEmpty())
                 .orElseGet(() -> recovery.filter(FeatureRecovery::hasFailed).isPresent());
     }
 

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consort.Delivery;
+import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.feature.Deployment;
@@ -24,6 +25,7 @@ final class Submitter {
     private static final int WINDOW_CHUNKS = 8;
 
     private final StateMachineContext context;
+    private final Group group;
     private final Runnable onChange;
     private final PendingCallers<Caller> callers = new PendingCallers<>();
 
@@ -41,13 +43,14 @@ final class Submitter {
             CompletableFuture<Outcome<Deployment>> result) {}
 
     /** @param onChange calls {@link #transfer} */
-    Submitter(StateMachineContext context, Runnable onChange) {
+    Submitter(StateMachineContext context, Group group, Runnable onChange) {
+        this.group = group;
         this.context = context;
         this.onChange = onChange;
     }
 
     /**
-     * Submits a proposal. Any thread.
+     * Signs and submits a proposal. Any thread.
      *
      * @param jars the jars of the proposal, by SHA-256
      */
@@ -55,7 +58,7 @@ final class Submitter {
             Proposal proposal, Function<String, Optional<ByteBuffer>> jars, Consumer<Deployment> progress) {
         CompletableFuture<Outcome<Deployment>> result = context.future();
         long token = callers.add(new Caller(jars, progress, result));
-        context.submit(Entries.propose(token, proposal), Delivery.ATOMIC)
+        context.submit(Entries.propose(token, proposal, feature -> Signatures.of(group, feature)), Delivery.ATOMIC)
                 .thenAccept(outcome -> callers.take(token)
                         .ifPresent(refused ->
                                 result.complete(Responses.outcome(outcome, FeatureError.values(), (at, in) -> at)

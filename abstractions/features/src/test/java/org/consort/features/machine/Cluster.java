@@ -6,6 +6,7 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     final List<String> calls = new ArrayList<>();
 
     SecurityLevel security = SecurityLevel.ENCRYPTED;
+    List<String> secrets = List.of("k1");
     boolean allowsUnprotected;
     long limitBytes = Jars.MAX_BYTES;
 
@@ -103,9 +105,16 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         return (Group) Proxy.newProxyInstance(
                 Group.class.getClassLoader(),
                 new Class<?>[] {Group.class},
-                (proxy, method, arguments) -> method.getName().equals("security")
-                        ? new SecurityStatus(security, security, security != SecurityLevel.NONE, List.of(), List.of())
-                        : method.invoke(group, arguments));
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "security" ->
+                        new SecurityStatus(security, security, security != SecurityLevel.NONE, List.of(), List.of());
+                    case "sign" -> sign((byte[]) arguments[0]);
+                    default -> method.invoke(group, arguments);
+                });
+    }
+
+    private List<String> sign(byte[] content) {
+        return secrets.stream().map(secret -> secret + Arrays.hashCode(content)).toList();
     }
 
     static final class Node extends ClusterNode<FeaturesStateMachine> implements FeatureRuntime {

@@ -407,6 +407,65 @@ class DeploymentTest {
         assertTrue(joiner.features().whyNotReady().orElseThrow().contains("security level none"));
     }
 
+    /** Leaves an unsigned feature in the group's state, as a stranger can at level none. */
+    private void installWithoutSecret(FeatureArchive feature) {
+        List<String> secrets = cluster.secrets;
+        cluster.secrets = List.of();
+        cluster.submit(install(feature)).join();
+        cluster.secrets = secrets;
+    }
+
+    @Test
+    void unsigned_features_are_held_until_each_is_deployed_again_or_removed() {
+        installWithoutSecret(ONE);
+        installWithoutSecret(Cluster.feature("evil", 3, 10));
+        cluster.join().attach();
+        cluster.settle();
+        cluster.tick(10);
+
+        assertEquals(2, cluster.node(3).features().installed().features().size());
+        assertTrue(cluster.calls.stream().allMatch(call -> call.endsWith("[]")), cluster.calls::toString);
+        for (Node node : cluster.nodes) {
+            assertEquals(List.of(), node.disk.features().features());
+            assertTrue(node.features().whyNotReady().orElseThrow().contains("[g:evil:3, g:shop:1]"));
+        }
+
+        assertTrue(done(cluster.submit(update(ONE))).succeeded());
+        assertEquals(Collections.nCopies(4, RUNS_ONE), cluster.running());
+        assertTrue(done(cluster.submit(remove("evil"))).succeeded());
+        assertAllRun(RUNS_ONE);
+    }
+
+    @Test
+    void a_feature_outlasts_a_change_of_the_secret_but_an_unsigned_feature_is_not_signed_by_it() {
+        installOne();
+        installWithoutSecret(Cluster.feature("evil", 3, 10));
+        cluster.secrets = List.of("k1", "k2");
+        cluster.tick(2);
+        cluster.secrets = List.of("k2");
+
+        Node joiner = cluster.join();
+        joiner.attach();
+        cluster.settle();
+
+        assertEquals(RUNS_ONE, joiner.running);
+    }
+
+    @Test
+    void a_held_feature_starts_when_its_secret_is_back_in_the_keyring() {
+        installOne();
+        cluster.secrets = List.of("k2");
+        Node joiner = cluster.join();
+        joiner.attach();
+        cluster.settle();
+        assertEquals("[]", joiner.running);
+
+        cluster.secrets = List.of("k2", "k1");
+        cluster.tick(2);
+
+        assertAllRun(RUNS_ONE);
+    }
+
     @Test
     void changes_that_cannot_begin_are_rejected() {
         assertRejected(FeatureError.NOT_INSTALLED, cluster.submit(update(ONE)));

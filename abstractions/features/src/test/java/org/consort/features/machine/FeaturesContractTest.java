@@ -27,7 +27,7 @@ class FeaturesContractTest extends AbstractionContract {
         long index = random.below(INDEXES);
         String sha256 = SHOP.definition().bundles().get(0).sha256();
         return switch (random.below(8)) {
-            case 0 -> Entries.propose(0, Proposal.of(INSTALL, Jars.MAX_BYTES));
+            case 0 -> Entries.propose(0, Proposal.of(INSTALL, Jars.MAX_BYTES), feature -> Signatures.NONE);
             case 1, 2 ->
                 Entries.chunk(
                         index, new Jars.Chunk(sha256, 0, 100), SHOP.jar(sha256).orElseThrow());

@@ -188,6 +188,11 @@ public final class StubGroup implements Group {
     }
 
     @Override
+    public List<String> sign(byte[] content) {
+        return List.of();
+    }
+
+    @Override
     public boolean isOperator(String member) {
         return true;
     }

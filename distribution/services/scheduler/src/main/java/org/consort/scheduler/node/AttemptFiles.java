@@ -98,6 +98,8 @@ final class AttemptFiles {
                     .filter(author -> context.group().isOperator(author.name()))
                     .isEmpty()) {
                 throw new IOException(source.get().name() + " was not written by a member in security.operators");
+            } else if (!context.table().signatures().trusts(source.get())) {
+                throw new IOException(source.get().name() + " was not signed with any of this node's secrets");
             }
             directory.restore(out -> replicator.read(source.get(), new FilterOutputStream(out) {
                 @Override

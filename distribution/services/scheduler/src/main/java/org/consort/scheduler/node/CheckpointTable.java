@@ -26,8 +26,10 @@ final class CheckpointTable {
     static final String NAME = "scheduler.checkpoints";
 
     private final Database database;
+    private final SignatureRows signatures;
 
-    CheckpointTable(Database database) {
+    CheckpointTable(Database database, SignatureRows signatures) {
+        this.signatures = signatures;
         this.database = database;
     }
 
@@ -44,11 +46,17 @@ final class CheckpointTable {
             after.committed().stream()
                     .limit(1)
                     .filter(newest -> !before.contains(AttemptRows.voucher(newest)))
-                    .forEach(newest -> AttemptRows.vouch(session, newest));
+                    .forEach(newest -> {
+                        AttemptRows.vouch(session, newest);
+                        signatures.sign(session, newest);
+                    });
             before.removeAll(vouchers(after));
             // That of the input also tells a repeated submission from another one.
             before.remove(AttemptRows.inputVoucher(id));
-            before.forEach(dropped -> session.delete(JobTable.SUBMISSIONS, dropped));
+            before.forEach(dropped -> {
+                session.delete(JobTable.SUBMISSIONS, dropped);
+                session.delete(JobTable.SUBMISSIONS, SignatureRows.key(dropped));
+            });
             return Optional.of(after);
         });
     }

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Registration;
-import org.consort.database.Database;
 import org.consort.internal.Daemons;
 import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.checkpoint.CheckpointStore;
@@ -45,7 +44,7 @@ final class GroupScheduler implements AutoCloseable {
      * @throws IllegalArgumentException if the group has no database
      */
     GroupScheduler(Group group, Path data, Supplier<Set<Path>> secrets, Capacity capacity) throws IOException {
-        JobTable table = new JobTable(group.get(Database.class));
+        JobTable table = new JobTable(group);
         Path attempts = Files.createDirectories(data.resolve("attempts-" + group.name()));
         Path archives = data.resolve("checkpoints-" + group.name());
         CheckpointStore store = new CheckpointStore(archives);
@@ -114,9 +113,9 @@ final class GroupScheduler implements AutoCloseable {
         return runner.refusal().or(() -> context.disk().problem().map(why -> "its jobs are paused, because " + why));
     }
 
-    /** See {@link Containment#limitation}. */
+    /** See {@link JobRunner#heldJobs} and {@link Containment#limitation}. */
     Optional<String> limitation() {
-        return context.containment().limitation();
+        return runner.heldJobs().or(context.containment()::limitation);
     }
 
     /** See {@link JobRunner#handOver}. */

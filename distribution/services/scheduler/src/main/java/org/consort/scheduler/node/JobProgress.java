@@ -35,6 +35,17 @@ record JobProgress(Group group, JobTable table) {
                 .or(() -> row.obstacle(offers.members(), JobLifecycle.usedAttempts(job) + 1));
     }
 
+    /** Why this node does not trust a job. */
+    Optional<String> hold(Job job) {
+        String why = " not signed with any of this node's secrets, and a stranger may have written ";
+        if (!table.signatures().trusts(job.spec())) {
+            return Optional.of("held: it is" + why + "it. If the job is yours, submit it again with the same id");
+        }
+        return table.checkpoints().knownOrEmpty(job.id()).committed().stream().allMatch(table.signatures()::trusts)
+                ? Optional.empty()
+                : Optional.of("held: its files are" + why + "them. Cancel the job, and submit it with a new id");
+    }
+
     /** Adds the archives to a job, and what it waits for or has resumed from. */
     Job describe(Job job) {
         return describe(job, offers());
@@ -48,8 +59,11 @@ record JobProgress(Group group, JobTable table) {
             archives =
                     row.committed().stream().map(each -> describe(each, offers)).toList();
             if (job.state() == Job.State.QUEUED) {
-                note = JobLifecycle.join(
-                        obstacle(job, row, offers).orElse(""), offers.declines(Needs.of(job.spec(), row)));
+                // In an unprotected group, a member either runs no jobs or needs no signatures.
+                note = hold(job)
+                        .filter(any -> group.security().isProtected())
+                        .orElseGet(() -> JobLifecycle.join(
+                                obstacle(job, row, offers).orElse(""), offers.declines(Needs.of(job.spec(), row))));
             } else if (job.state() == Job.State.RUNNING) {
                 Job.Attempt attempt = job.attempt().orElseThrow();
                 note = JobLifecycle.join(

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -64,6 +65,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private static final long POLL_MILLIS = 1000;
 
     private static final long CLOSE_SECONDS = 5;
+    private static final int NAMED_JOBS = 5;
 
     private final JobSlot.Context context;
     private final Group group;
@@ -73,7 +75,6 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private final Absences absences;
     private final JobProgress progress;
     private final RemoteShellServer shell;
-    private final UnprotectedWrites unprotected;
     private final ScheduledExecutorService thread;
     private final AtomicBoolean awake = new AtomicBoolean();
     private final Departure departure;
@@ -88,6 +89,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     /** Attempts that the group may have given to this member without its knowledge. Their commands have not run. */
     private final Map<String, Job.Attempt> unanswered = new HashMap<>();
+
+    /** The ids of the queued jobs that this member would have taken, if they had valid signatures. */
+    private final Set<String> held = new ConcurrentSkipListSet<>();
 
     /** Jobs whose folder may have an outcome that the group lacks. */
     private final Set<String> unreported;
@@ -110,7 +114,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         this.absences = new Absences(group, table);
         this.progress = new JobProgress(group, table);
         this.shell = new RemoteShellServer(context);
-        this.unprotected = new UnprotectedWrites(table);
+        table.signatures().allowUnsigned(capacity.unprotected());
         this.capacity = capacity;
         this.thread = new ScheduledThreadPoolExecutor(
                 1,
@@ -164,6 +168,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     /** Changes how many jobs run at once. Running jobs continue. */
     void resize(Capacity other) {
+        table.signatures().allowUnsigned(other.unprotected());
         capacity = other;
         wake();
     }
@@ -180,7 +185,6 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     public void compacted(long after, long to) {
         thread.execute(() -> {
             asked.clear();
-            unprotected.compacted();
             board.replaceAll(table.known());
             wake();
         });
@@ -266,9 +270,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     nowNanos - activeNanos);
         }
         if (isIn) {
-            boolean isProtected = group.security().isProtected();
-            unprotected.observe(isProtected, group.self());
-            refuseIfUnprotected(isProtected);
+            refuseIfUnprotected(group.security().isProtected());
             View view = group.view();
             slots.entrySet().removeIf(taken -> isOver(taken.getKey(), taken.getValue()));
             shell.retain(board, name);
@@ -277,14 +279,15 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     .removeIf(id -> board.get(id)
                             .filter(known -> !known.job().state().isFinal())
                             .isEmpty());
-            if (!capacity.unprotected()) {
-                // This comes first, since only one transition is requested for each revision of a job.
-                board.all().stream().filter(unprotected::includes).forEach(job -> endUnlessRunning(job, view));
-            }
+            held.removeIf(id ->
+                    board.get(id).filter(known -> known.job().state() == QUEUED).isEmpty());
             board.in(RUNNING).forEach(running -> follow(running, view));
             unreported.removeIf(this::reportLate);
             view.member(name).filter(self -> self.id().equals(group.self())).ifPresent(self -> startJobs(self));
             forgetOldest();
+            if (table.tablesExist()) {
+                table.signatures().renewIfDue();
+            }
         }
     }
 
@@ -394,23 +397,13 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         return refused ? Optional.of(UNPROTECTED) : Optional.empty();
     }
 
-    /** Ends a job that anybody may have written. If it only claims to be running, it would be queued again. */
-    private void endUnlessRunning(VersionedJob untrusted, View view) {
-        Job job = untrusted.job();
-        boolean runs = job.state() == RUNNING
-                && (isOurs(job)
-                        ? slots.containsKey(job.id())
-                        : job.attempt()
-                                .filter(last -> view.contains(last.member()))
-                                .isPresent());
-        if (!runs && !job.state().isFinal()) {
-            String why =
-                    "anyone could have written this job while the group's security level was 'none': if it is yours, submit it with a new id";
-            Job end = job.state() == QUEUED
-                    ? JobLifecycle.skipped(job, why, JobTable.now())
-                    : JobLifecycle.lost(job, why, JobTable.now());
-            change(untrusted, end, Optional.empty());
-        }
+    /** Says which jobs this node does not run, because it can't verify their signatures. Any thread. */
+    Optional<String> heldJobs() {
+        List<String> ids = held.stream().limit(NAMED_JOBS).toList();
+        return ids.isEmpty()
+                ? Optional.empty()
+                : Optional.of("holds queued jobs that none of its secrets has signed, " + held.size() + " in all: "
+                        + ids + ". See 'consort job list'. Submit your own jobs again, and cancel the others");
     }
 
     /**
@@ -514,8 +507,19 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         return spec.target().allows(self)
                 && (spec.checkpoint().isEmpty() || spec.ranks() > 1 || group.isOperator(name))
                 && isAuthorized(queued, group.view())
+                && isTrusted(queued)
                 && !declines.declines(spec, progress.needs(queued.job()))
                 && progress.obstacle(queued.job(), offers).isEmpty();
+    }
+
+    private boolean isTrusted(VersionedJob queued) {
+        boolean isTrusted = progress.hold(queued.job()).isEmpty();
+        if (isTrusted) {
+            held.remove(queued.id());
+        } else if (table.isLatest(queued)) {
+            held.add(queued.id());
+        }
+        return isTrusted;
     }
 
     /** A job that this member refuses stays queued, since the setting is local. */
@@ -591,14 +595,6 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    /** The state of a job after its attempt at this member. */
-    private Job after(VersionedJob running, AttemptResult result) {
-        Job next = result.next(running.job(), JobTable.now());
-        return next.state() == QUEUED && !capacity.unprotected() && unprotected.includes(running)
-                ? JobLifecycle.lost(running.job(), next.detail(), JobTable.now())
-                : next;
-    }
-
     private static Optional<JobOutput> finalOutput(Job next, AttemptResult result) {
         return next.state().isFinal() ? Optional.of(result.status().output()) : Optional.empty();
     }
@@ -608,7 +604,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     private void record(VersionedJob running, AttemptResult result) {
-        record(running, after(running, result), result);
+        record(running, result.next(running.job(), JobTable.now()), result);
     }
 
     private void record(VersionedJob running, Job end, AttemptResult result) {
@@ -728,7 +724,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         AttemptResult result = slot.outcomeSoFar()
                 .orElse(AttemptResult.of(
                         slot.hasBegun() ? AttemptResult.Cause.HAND_OVER : AttemptResult.Cause.DECLINED, why));
-        Job next = after(running, result);
+        Job next = result.next(running.job(), JobTable.now());
         table.replace(running, next, finalOutput(next, result), keepFiles(next, result))
                 .thenAccept(reply -> {
                     if (!isAnswered(reply)) {

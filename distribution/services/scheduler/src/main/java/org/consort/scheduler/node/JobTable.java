@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Outcome;
@@ -50,7 +51,7 @@ final class JobTable {
     static final String OUTPUT = "scheduler.output";
     /**
      * The digest of each job that may still be started. Only its submitter writes this row, whereas any member may
-     * rewrite the job. Also has the {@link AttemptRows}.
+     * rewrite the job. Also has the {@link AttemptRows} and the {@link SignatureRows}.
      */
     static final String SUBMISSIONS = "scheduler.submissions";
 
@@ -64,9 +65,11 @@ final class JobTable {
 
     private final Database database;
     private final AttemptRows attempts;
+    private final SignatureRows signatures;
 
-    JobTable(Database database) {
-        this.database = database;
+    JobTable(Group group) {
+        this.database = group.get(Database.class);
+        this.signatures = new SignatureRows(group);
         this.attempts = new AttemptRows(database);
     }
 
@@ -74,8 +77,12 @@ final class JobTable {
         return attempts;
     }
 
+    SignatureRows signatures() {
+        return signatures;
+    }
+
     CheckpointTable checkpoints() {
-        return new CheckpointTable(database);
+        return new CheckpointTable(database, signatures);
     }
 
     OfferTable offers() {
@@ -152,7 +159,9 @@ final class JobTable {
         return database.tables().keySet().containsAll(TABLES);
     }
 
-    /** Adds a job to the queue, unless it exists. */
+    /**
+     * Adds a job to the queue, unless it exists. Signs it in both cases, so a repeated submission releases a held job.
+     */
     CompletableFuture<Job> submit(JobSpec spec) {
         return submit(spec, Optional.empty());
     }
@@ -161,6 +170,8 @@ final class JobTable {
     CompletableFuture<Job> submit(JobSpec spec, Optional<Manifest> input) {
         return transact(session -> {
             Optional<Job> there = job(session, spec.id());
+            signatures.sign(session, spec);
+            input.ifPresent(archive -> signatures.sign(session, archive));
             if (there.isPresent()) {
                 boolean hasSameInput = session.get(SUBMISSIONS, AttemptRows.inputVoucher(spec.id()))
                         .map(Row::text)
@@ -290,6 +301,7 @@ final class JobTable {
         for (Manifest archive : how.archives()) {
             row = row.with(archive, members);
             all.put(SUBMISSIONS, AttemptRows.voucher(archive), AttemptRows.digest(archive));
+            signatures.sign(all, archive);
         }
         CheckpointRow kept = next.state() == Job.State.SUCCEEDED && how.isSaved() ? row.onlyResult() : row;
         // A row keeps the job from expiring, and so a result that is not saved from being deleted.

@@ -62,7 +62,7 @@ class FrozenJobsTest {
     @BeforeEach
     void createTable() {
         database = consort.group("a").get(Database.class);
-        table = new JobTable(database);
+        table = new JobTable(consort.group("a"));
         table.prepared().join();
     }
 

@@ -27,7 +27,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.consort.ErrorCode;
 import org.consort.GroupListener;
-import org.consort.MemberId;
 import org.consort.Message;
 import org.consort.Outcome;
 import org.consort.RejectedException;
@@ -38,6 +37,8 @@ import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.JobTarget;
 import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.SchedulerError;
+import org.consort.scheduler.checkpoint.ArchiveId;
+import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.Settings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,25 +71,69 @@ class SchedulerTest {
     }
 
     @Test
-    void jobs_from_before_the_group_was_protected_never_run() throws Exception {
+    void jobs_from_before_the_group_was_protected_are_held_until_they_are_submitted_again() throws Exception {
         for (int member = 0; member < 3; member++) {
             members.scheduler(member).resize(new Capacity(2, false, KEPT, 0));
         }
         Scheduler scheduler = members.at(0);
-        Job queued = get(scheduler.submit(JobSpec.of("true").id("queued").attempts(2)));
-        Job forged = JobLifecycle.begun(queued, new MemberId("outsider", 1), JobTable.now());
-        get(Outcome.of(
-                members.group(0).get(Database.class).put(JobTable.JOBS, Key.of("forged"), JobText.write(forged))));
+        JobSpec own = JobSpec.of("true").id("own");
+        get(scheduler.submit(own));
+        get(scheduler.submit(JobSpec.of("true").id("strangers")));
 
         members.encrypt();
 
-        assertEquals(SKIPPED, get(scheduler.finished("queued")).state());
-        assertEquals(LOST, get(scheduler.finished("forged")).state());
+        AWAIT.until(
+                "the status names both jobs",
+                () -> members.scheduler(0).limitation().orElse("").contains("[own, strangers]"));
+        assertTrue(get(scheduler.job("own")).orElseThrow().detail().startsWith("held"));
+        get(scheduler.submit(own));
+        assertEquals(SUCCEEDED, get(scheduler.finished("own")).state());
+
+        members.scheduler(2).resize(new Capacity(0, false, KEPT, 0));
+        get(scheduler.submit(JobSpec.of("true").id("waiting").at(JobTarget.member("c"))));
+        members.setSecrets("k1", "k2");
+        Database database = members.group(2).get(Database.class);
+        AWAIT.until(
+                "the job has two signatures",
+                () -> database.get(JobTable.SUBMISSIONS, SignatureRows.key(Key.of("waiting")))
+                        .filter(row -> row.text().contains(" "))
+                        .isPresent());
+        members.setSecrets("k2", "k1");
+        members.setSecrets("k2");
+        members.scheduler(2).resize(new Capacity(2, false, KEPT, 0));
+
+        assertEquals(SUCCEEDED, get(scheduler.finished("waiting")).state());
+        assertEquals(QUEUED, get(scheduler.job("strangers")).orElseThrow().state());
+    }
+
+    @Test
+    void a_signed_job_is_held_if_its_files_are_not_signed() throws Exception {
         for (int member = 0; member < 3; member++) {
-            get(Outcome.of(members.group(member).readPoint()));
+            members.scheduler(member).resize(new Capacity(2, false, KEPT, 0));
         }
-        get(scheduler.submit(JobSpec.of("true").id("later")));
-        assertEquals(SUCCEEDED, get(scheduler.finished("later")).state());
+        JobSpec spec = JobSpec.of("true").id("planted");
+        Manifest files = new Manifest(
+                new ArchiveId(spec.id(), 1, 0, "0".repeat(64)),
+                Job.Archive.Kind.INPUT,
+                "input",
+                0,
+                1,
+                JobTable.now(),
+                List.of("a"));
+        get(members.table(0).prepared());
+        get(members.group(0).get(Database.class).transact(session -> {
+            AttemptRows.vouch(session, files);
+            session.put(
+                    CheckpointTable.NAME,
+                    Key.of(spec.id()),
+                    CheckpointRow.EMPTY.with(files, List.of()).write());
+            return files;
+        }));
+        members.encrypt();
+
+        get(members.at(0).submit(spec));
+
+        assertTrue(get(members.at(0).job(spec.id())).orElseThrow().detail().startsWith("held: its files"));
     }
 
     @Test
@@ -96,7 +141,7 @@ class SchedulerTest {
         members.close();
         members = new TestMembers(folder, "a", NONE, NONE);
         Scheduler operator = members.at(0);
-        JobTable intruder = new JobTable(members.group(1).get(Database.class));
+        JobTable intruder = new JobTable(members.group(1));
         assertTrue(get(Outcome.of(members.at(1).submit(JobSpec.of("true")))).isRejected(SchedulerError.NOT_ALLOWED));
         get(intruder.submit(JobSpec.of("true").id("added")));
         get(operator.submit(JobSpec.of("false").id("altered")));
@@ -120,7 +165,7 @@ class SchedulerTest {
         members.close();
         members = new TestMembers(folder, "a", new Capacity(3, true, KEPT, 0), NONE, NONE, NONE);
         Scheduler operator = members.at(0);
-        JobTable intruder = new JobTable(members.group(3).get(Database.class));
+        JobTable intruder = new JobTable(members.group(3));
         List<String> ids = List.of("reset", "requeued", "seized");
         for (String id : ids) {
             get(operator.submit(JobSpec.of("sleep", "1000").id(id).attempts(3)));
@@ -189,7 +234,7 @@ class SchedulerTest {
     @Test
     void finished_fails_if_the_job_cannot_be_read_after_a_gap_in_the_watch() throws Exception {
         CompletableFuture<Job> end = new CompletableFuture<>();
-        JobTable table = new JobTable(members.group(2).get(Database.class));
+        JobTable table = new JobTable(members.group(2));
         members.leave(2);
 
         new JobCompletion(table, "job", end).compacted(1, 2);

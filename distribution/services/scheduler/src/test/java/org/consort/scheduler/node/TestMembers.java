@@ -13,11 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.NodeSettings;
-import org.consort.database.Database;
 import org.consort.host.ConsortNode;
 import org.consort.internal.Tar;
 import org.consort.scheduler.Job;
@@ -42,8 +42,7 @@ final class TestMembers implements AutoCloseable {
     }
 
     TestMembers(Path folder, String operators, Capacity... capacities) throws Exception {
-        secrets =
-                Files.writeString(Files.createTempFile(folder, "secrets", ""), "k1 = " + "0123456789abcdef".repeat(4));
+        secrets = Files.writeString(Files.createTempFile(folder, "secrets", ""), "k1 = " + "k1".repeat(32));
         for (Capacity capacity : capacities) {
             String name = String.valueOf((char) ('a' + nodes.size()));
             Node node =
@@ -54,8 +53,7 @@ final class TestMembers implements AutoCloseable {
                     .with("found.delay.ms", "0")
                     // On a busy machine, the first use of a cipher takes longer than the default allows.
                     .with("suspicion.timeout.ms", "20000")
-                    .with("security.operators", operators)
-                    .with("security.secrets", secrets.toString()));
+                    .with("security.operators", operators));
             groups.add(group);
             group.joined().join();
             schedulers.add(new GroupScheduler(group, folder.resolve(name), () -> Set.of(secrets), capacity));
@@ -74,6 +72,17 @@ final class TestMembers implements AutoCloseable {
         AWAIT.until(
                 "all accept jobs",
                 () -> schedulers.stream().allMatch(each -> each.refusal().isEmpty()));
+    }
+
+    /** Replaces the secrets of the encrypted group, and waits until all nodes use them. */
+    void setSecrets(String... names) throws Exception {
+        Files.write(
+                secrets,
+                Stream.of(names).map(name -> name + " = " + name.repeat(32)).toList());
+        AWAIT.until(
+                "all have the secrets",
+                () -> groups.stream()
+                        .allMatch(group -> group.security().secrets().equals(List.of(names))));
     }
 
     private String[] seeds() {
@@ -95,7 +104,7 @@ final class TestMembers implements AutoCloseable {
     }
 
     JobTable table(int member) {
-        return new JobTable(group(member).get(Database.class));
+        return new JobTable(group(member));
     }
 
     /** Waits until the last member sees a job in some state. */

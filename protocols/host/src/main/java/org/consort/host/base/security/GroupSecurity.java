@@ -2,6 +2,7 @@ package org.consort.host.base.security;
 
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
 public final class GroupSecurity {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupSecurity.class);
+
+    /** Differs from the roles of the handshake, in which a node proves its secret to anyone. */
+    private static final String RECORD_ROLE = "record ";
 
     private final Runnable forged;
     private final Set<SecureChannel> channels = new CopyOnWriteArraySet<>();
@@ -91,7 +95,8 @@ public final class GroupSecurity {
         return verifiesNames || configured.isEmpty() || configured.equals(name)
                 ? Optional.empty()
                 : Optional.of("transport '" + name + "' has no TLS, but this node is configured with transport="
-                        + configured + ", which requires certificates. To allow links without certificates, set transport="
+                        + configured
+                        + ", which requires certificates. To allow links without certificates, set transport="
                         + name + " for the group");
     }
 
@@ -256,7 +261,8 @@ public final class GroupSecurity {
     public String unappliedWarning() {
         if (isEditPending) {
             return "the configured security settings are not in effect, and this node still accepts level "
-                    + settings().minimum() + (tlsTransport.isEmpty() ? " without requiring TLS" : "") + ": 'consort status' and the log say why";
+                    + settings().minimum() + (tlsTransport.isEmpty() ? " without requiring TLS" : "")
+                    + ": 'consort status' and the log say why";
         } else if (settings().level() == SecurityLevel.NONE) {
             return "";
         }
@@ -274,6 +280,15 @@ public final class GroupSecurity {
                 : "this node's first secret, '" + policy.keyring().names().get(0) + "', is denied by "
                         + String.join(", ", denying) + ". The present links work, but can't be reopened: add the secret"
                         + " to the file of every node";
+    }
+
+    /** See {@link org.consort.Group#sign}. */
+    public List<String> sign(byte[] content) {
+        LinkPolicy current = policy;
+        byte[] digest = KeyExchange.digest(content);
+        return current.keyring().entries().stream()
+                .map(entry -> HexFormat.of().formatHex(entry.secret().prove(current.group(), RECORD_ROLE, digest)))
+                .toList();
     }
 
     /** Whether this node accepts a change of the stack from a member of this name. */
