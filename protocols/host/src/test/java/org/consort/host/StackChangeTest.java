@@ -23,6 +23,7 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes the stack of running groups. */
@@ -201,6 +202,22 @@ class StackChangeTest {
     }
 
     /** It reports no stall itself. The members that have submitted nothing can't notice it. */
+    @ParameterizedTest
+    @CsvSource({"0, 60000", "40, 15000"})
+    void a_group_that_orders_nothing_while_it_starts_does_not_advise_force(String stopsAfter, int millis) {
+        cluster.settings = cluster.settings.seeds("at-a").with("sequencer.stops.after", stopsAfter);
+        cluster.startAll("a");
+        Group a = cluster.group("a");
+        while (a.statistics().get("inbox.waits.ms").equals("0")) {
+            cluster.history("a").add("more");
+            cluster.network.run(100);
+        }
+        cluster.network.run(millis);
+
+        assertTrue(a.stateDetail().contains("may still be starting"), a.stateDetail());
+        assertFalse(a.stateDetail().contains("--force"), a.stateDetail());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"b", "c"})
     void a_protocol_that_orders_nothing_any_more_is_reported_and_can_be_forced_out(String forcedAt) {

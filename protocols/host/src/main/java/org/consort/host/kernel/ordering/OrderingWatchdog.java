@@ -22,8 +22,8 @@ public final class OrderingWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(OrderingWatchdog.class);
     private static final long LIMIT_NANOS = 5_000_000_000L;
 
-    /** Until then, slow disks are the likelier cause in a durable group. */
-    private static final long DISK_LIMIT_NANOS = 30_000_000_000L;
+    /** Until then, the likelier cause is a slow start, or slow disks in a durable group. */
+    private static final long SLOW_LIMIT_NANOS = 30_000_000_000L;
 
     private final MemberContext context;
     private final GroupState state;
@@ -32,7 +32,8 @@ public final class OrderingWatchdog {
     private final Backpressure backpressure;
     private final PauseMeter pauses;
     private final Consumer<String> stopped;
-    private long delivered;
+    private long delivered = -1;
+    private long startNanos;
     private long deliveredNanos;
     private long behindSinceNanos = Long.MAX_VALUE;
     /** Until when submissions at another member count as if they were here. */
@@ -61,6 +62,9 @@ public final class OrderingWatchdog {
     /** At every tick of a member. */
     public void tick(long nowNanos) {
         long now = context.counters().get(Count.BLOCKS);
+        if (delivered < 0) {
+            startNanos = nowNanos;
+        }
         if (now != delivered || !state.stalled().isEmpty()) {
             delivered = now;
             deliveredNanos = nowNanos;
@@ -92,13 +96,18 @@ public final class OrderingWatchdog {
             return "nothing is ordered: the group waits for " + pausing + ", which announced a pause, for example to"
                     + " update a bundle. It continues when that pause ends, or after pause.limit.ms";
         }
-        if (state.isDiskFailing() || state.isDurable() && nowNanos - deliveredNanos < DISK_LIMIT_NANOS) {
+        if (state.isDiskFailing() || state.isDurable() && nowNanos - deliveredNanos < SLOW_LIMIT_NANOS) {
             return "nothing is ordered although submissions are waiting: check the disks of the voters";
+        }
+        if (delivered == 0 || state.epoch() == 1 && nowNanos - startNanos < SLOW_LIMIT_NANOS) {
+            return "nothing is ordered although submissions are waiting. The group may still be starting: wait, and"
+                    + " check that all members are running and not overloaded";
         }
         return "nothing was ordered for " + LIMIT_NANOS / 1_000_000_000L
                 + " s although submissions are waiting, so protocol '"
                 + state.namedStack().protocol()
-                + "' may have failed. If this persists, restart the protocol or switch to another one with: "
+                + "' may have failed. First check that all members are running and not overloaded. Only if they are, and"
+                + " this persists, restart the protocol or switch to another one with: "
                 + new ForceAdvice(context.name(), state.namedStack()).command();
     }
 
