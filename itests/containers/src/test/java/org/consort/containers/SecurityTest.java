@@ -36,6 +36,7 @@ class SecurityTest {
             throws Exception {
         ContainerGroup.HomeSetup setup = home -> {
             secrets(home, ONE);
+            home.addToGroup("security = none");
             home.configure("org.consort.transport.aeron-main", "bind = 127.0.0.1", "port = 0");
         };
         try (ContainerGroup group = new ContainerGroup(folder, setup, "a", "b", "c")) {

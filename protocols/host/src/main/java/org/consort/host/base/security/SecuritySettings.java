@@ -54,6 +54,11 @@ public record SecuritySettings(
             throw new IllegalArgumentException(
                     "security=" + level + " needs a secret: set 'security.secrets' to a file of lines NAME = SECRET");
         }
+        if (!secrets.isEmpty() && !settings.values().containsKey("security")) {
+            throw new IllegalArgumentException(
+                    "'security.secrets' is set, but 'security' is not, so the group would not"
+                            + " be protected: set security=encrypted. To run without protection, set security=none");
+        }
         return new SecuritySettings(
                 level,
                 minimum,

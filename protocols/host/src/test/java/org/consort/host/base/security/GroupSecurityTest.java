@@ -90,6 +90,7 @@ class GroupSecurityTest {
     @Test
     void invalid_settings_are_refused_with_the_remedy() {
         assertTrue(refused(Map.of("security", "encrypted")).contains("set 'security.secrets'"));
+        assertTrue(refused(Map.of("security.secrets", "secrets")).contains("set security=encrypted"));
         assertTrue(refused(Map.of("security", "encrypted:k1")).contains("none, authenticated, encrypted"));
         assertTrue(refused(Map.of("security.keystore", "a.p12")).contains("set 'tls.keystore'"));
         assertTrue(refused(Map.of("security.transition", "encrypted")).contains("not weaker than security=none"));
