@@ -201,6 +201,20 @@ class RestartTest {
                 .run();
     }
 
+    @Test
+    void overwritten_entries_are_a_warning_if_the_node_crashes_before_it_has_decided_on_them() {
+        leaderIsOverwritten(false, false)
+                .then(new Fault.Join("a"), 80)
+                .check(
+                        "a",
+                        process -> assertTrue(
+                                process.files().containsKey("overwritten-000000001.pending"),
+                                process.files().keySet()::toString))
+                .then(new Fault.Kill("a", true, Fault.DiskFate.KEPT, 10))
+                .has("a", status -> status.has(Kind.ENTRIES_OVERWRITTEN))
+                .run();
+    }
+
     /** Meanwhile, the group writes more than it can keep for a slow node. */
     @ParameterizedTest
     @MethodSource("seeds")

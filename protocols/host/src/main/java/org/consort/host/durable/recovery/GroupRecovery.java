@@ -604,10 +604,10 @@ public final class GroupRecovery implements MembershipListener {
         long termId = state.lineage().termIdAt(index - 1);
         for (UndeliveredTail.Entry entry : parkedTail.entries()) {
             if (entry instanceof UndeliveredTail.Ordered ordered) {
-                save(ordered.block(), index);
-                if (state.lineage().termIdAt(index) != termId) {
-                    replacedView.ifPresent(view -> overwriteWarning.overwritten(view, true));
-                }
+                boolean needsDecision = state.lineage().termIdAt(index) != termId
+                        && replacedView.isPresent()
+                        && overwriteWarning.overwritten(replacedView.get(), true);
+                save(ordered.block(), index, needsDecision);
             }
             index += entry.indexes();
         }
@@ -615,15 +615,14 @@ public final class GroupRecovery implements MembershipListener {
 
     /** See {@link org.consort.spi.protocol.DurableContext#overwritten}. */
     public void overwritten(Block block, long firstIndex) {
-        save(block, firstIndex);
-        overwriteWarning.overwritten(state.view(), false);
+        save(block, firstIndex, overwriteWarning.overwritten(state.view(), false));
     }
 
-    private void save(Block block, long firstIndex) {
+    private void save(Block block, long firstIndex, boolean needsDecision) {
         EntryFormatter formatter = new EntryFormatter();
         formatter.addSenders(state.view());
         state.machines().all().forEach(model -> formatter.addModel(model.name()));
-        storage.keepOverwritten(block, firstIndex, formatter);
+        storage.overwritten().add(block, firstIndex, formatter, needsDecision);
     }
 
     // ---- if an operator forces the group

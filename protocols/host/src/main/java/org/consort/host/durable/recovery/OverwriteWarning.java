@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 final class OverwriteWarning {
     private static final Logger LOG = LoggerFactory.getLogger(OverwriteWarning.class);
     private static final long LIST_NANOS = 2_000_000_000L;
+    private static final String MARKED = "overwritten-*.review";
 
     private final MemberContext context;
     private final GroupState state;
@@ -62,8 +63,9 @@ final class OverwriteWarning {
      * Entries that followed this view were overwritten, and are about to be saved.
      *
      * @param bySnapshot false if a leader's entries replace them
+     * @return whether a decision on them is pending
      */
-    void overwritten(View before, boolean bySnapshot) {
+    boolean overwritten(View before, boolean bySnapshot) {
         hasMissedViews = bySnapshot || hasMissedViews && !witnesses.isEmpty();
         before.members().stream()
                 .filter(member -> !member.name().equals(context.self().name()))
@@ -71,6 +73,7 @@ final class OverwriteWarning {
                 .forEach(member -> witnesses.putIfAbsent(VoterId.of(member), processOf(member)));
         // This node may hear of the voter that has restarted only after it has heard from the leader.
         decisionNanos = context.now() + context.settings().timing().suspicionNanos();
+        return !witnesses.isEmpty();
     }
 
     /** This node replays a view that it has missed. A voter that restarted then may be gone by now. */
@@ -101,7 +104,17 @@ final class OverwriteWarning {
         }
         witnesses.clear();
         if (!isMarkDue) {
-            context.executors().storage().execute(storage.overwritten()::dismiss);
+            context.executors().storage().execute(this::dismiss);
+        }
+    }
+
+    /** Storage executor. */
+    private void dismiss() {
+        try {
+            storage.overwritten().dismiss(storage.disk());
+        } catch (IOException e) {
+            // The log reports a failing disk. The files stay pending, which at worst causes a needless warning.
+            LOG.debug("group={} can't rename the files of overwritten entries", context.name(), e);
         }
     }
 
@@ -128,7 +141,7 @@ final class OverwriteWarning {
             witnesses.clear();
             isMarkDue = true;
             listNanos = Long.MIN_VALUE;
-            condition.set(message("overwritten-*.review"));
+            condition.set(message(MARKED));
             LOG.warn(
                     "CONSORT-H418 group={} member={} restarted={} {}",
                     context.name(),
@@ -146,6 +159,9 @@ final class OverwriteWarning {
             try {
                 if (marks) {
                     storage.overwritten().markForReview(storage.disk());
+                }
+                if (storage.overwritten().markAbandoned(storage.disk())) {
+                    LOG.warn("CONSORT-H418 group={} member={} {}", context.name(), context.self(), message(MARKED));
                 }
                 List<String> files = OverwrittenEntries.toReview(storage.disk());
                 context.execute(() -> listed(files));

@@ -19,7 +19,6 @@ import org.consort.host.kernel.epochs.LogStore;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.modules.ResolvedStack;
-import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.Protocol;
 import org.jspecify.annotations.Nullable;
@@ -96,11 +95,6 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
             dueCopy = "";
         }
         overwritten.save(disk);
-    }
-
-    /** Saves an atomic block before anything more is written to the log. */
-    public void keepOverwritten(Block block, long firstIndex, EntryFormatter formatter) {
-        overwritten.add(block, firstIndex, formatter);
     }
 
     public OverwrittenEntries overwritten() {

@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
  * Saves the entries that a leader overwrites in this node's log, like MongoDB's rollback files. None of them was
  * acknowledged, unless another disk has lost data, and this node can't tell. A file has a line for each entry, followed
  * by its payload and a line break.
+ *
+ * <p>A file is named {@code *.pending} until the node has decided whether an operator has to review it. A crash before
+ * that decision therefore can't lose the warning.
  */
 public final class OverwrittenEntries {
     static final int FILE_LIMIT = 100;
@@ -24,18 +27,23 @@ public final class OverwrittenEntries {
     private static final Logger LOG = LoggerFactory.getLogger(OverwrittenEntries.class);
     private static final String PREFIX = "overwritten-";
     private static final String REVIEW = ".review";
+    private static final String PENDING = ".pending";
     private static final int DIGITS = 9;
 
-    private record Unsaved(Block block, long firstIndex, EntryFormatter formatter) {}
+    private record Unsaved(Block block, long firstIndex, EntryFormatter formatter, boolean needsDecision) {}
 
     private final Queue<Unsaved> unsaved = new ConcurrentLinkedQueue<>();
 
-    /** The files that were saved since the last {@link #markForReview} or {@link #dismiss}. Storage executor. */
+    /** The pending files that this incarnation has saved, without their suffix. Storage executor. */
     private final Queue<String> undecided = new ArrayDeque<>();
 
-    /** Copies an atomic block. Group's thread. */
-    void add(Block block, long firstIndex, EntryFormatter formatter) {
-        unsaved.add(new Unsaved(block.copy(), firstIndex, formatter));
+    /**
+     * Copies an atomic block, to be saved before anything more is written to the log. Group's thread.
+     *
+     * @param needsDecision whether {@link #markForReview} or {@link #dismiss} will follow
+     */
+    public void add(Block block, long firstIndex, EntryFormatter formatter, boolean needsDecision) {
+        unsaved.add(new Unsaved(block.copy(), firstIndex, formatter, needsDecision));
     }
 
     /**
@@ -48,13 +56,15 @@ public final class OverwrittenEntries {
         }
         List<Unsaved> blocks = List.copyOf(unsaved);
         List<String> all = disk.names().stream()
-                .filter(name -> name.matches(PREFIX + "[0-9]{9}(\\" + REVIEW + ")?"))
+                .filter(name -> name.matches(PREFIX + "[0-9]{9}(\\" + REVIEW + "|\\" + PENDING + ")?"))
                 .toList();
-        List<String> files = all.stream().filter(name -> !name.endsWith(REVIEW)).toList();
+        List<String> files = all.stream().filter(name -> !name.contains(".")).toList();
         long last = all.isEmpty()
                 ? 0
                 : Long.parseLong(all.get(all.size() - 1).substring(PREFIX.length(), PREFIX.length() + DIGITS));
-        String name = PREFIX + String.valueOf(1_000_000_001 + last).substring(1);
+        boolean isPending = blocks.stream().anyMatch(Unsaved::needsDecision);
+        String base = PREFIX + String.valueOf(1_000_000_001 + last).substring(1);
+        String name = isPending ? base + PENDING : base;
         try (Disk.Appender file = disk.create(name)) {
             for (Unsaved each : blocks) {
                 file.write(format(each));
@@ -66,11 +76,13 @@ public final class OverwrittenEntries {
             throw e;
         }
         blocks.forEach(saved -> unsaved.remove());
-        undecided.add(name);
+        if (isPending) {
+            undecided.add(base);
+        }
         LOG.info(
                 "log=overwritten dir={} file={} index={}",
                 disk.where(),
-                name,
+                base,
                 blocks.get(0).firstIndex());
         for (int i = 0; i <= files.size() - FILE_LIMIT; i++) {
             disk.delete(files.get(i));
@@ -82,19 +94,40 @@ public final class OverwrittenEntries {
      * After a failure, the next call continues. Storage executor.
      */
     public void markForReview(Disk disk) throws IOException {
+        decide(disk, REVIEW);
+    }
+
+    /** The entries that were saved since the last decision can't have been acknowledged. Storage executor. */
+    public void dismiss(Disk disk) throws IOException {
+        decide(disk, "");
+    }
+
+    private void decide(Disk disk, String suffix) throws IOException {
         save(disk);
         while (!undecided.isEmpty()) {
-            if (!disk.isMissing(undecided.element())) {
-                disk.rename(undecided.element(), undecided.element() + REVIEW);
+            if (!disk.isMissing(undecided.element() + PENDING)) {
+                disk.rename(undecided.element() + PENDING, undecided.element() + suffix);
             }
             undecided.remove();
         }
         disk.forceNames();
     }
 
-    /** The entries that were saved since the last decision can't have been acknowledged. Storage executor. */
-    public void dismiss() {
-        undecided.clear();
+    /**
+     * Marks the files on which an earlier incarnation has not decided. Storage executor.
+     *
+     * @return whether there were any
+     */
+    public boolean markAbandoned(Disk disk) throws IOException {
+        List<String> abandoned = disk.names().stream()
+                .filter(name -> name.startsWith(PREFIX) && name.endsWith(PENDING))
+                .map(name -> name.substring(0, name.length() - PENDING.length()))
+                .filter(base -> !undecided.contains(base))
+                .toList();
+        for (String base : abandoned) {
+            disk.rename(base + PENDING, base + REVIEW);
+        }
+        return !abandoned.isEmpty();
     }
 
     /** The sorted names of the files that an operator has to review. */

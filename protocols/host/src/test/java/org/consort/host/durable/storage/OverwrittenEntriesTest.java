@@ -34,7 +34,7 @@ class OverwrittenEntriesTest {
         bytes.put(Entries.HEADER, payload.getBytes(UTF_8));
         EntryFormatter formatter = new EntryFormatter();
         formatter.addModel("database");
-        entries.add(new Block(0, Delivery.ATOMIC, 1, Slab.of(bytes), 0, bytes.capacity()), index, formatter);
+        entries.add(new Block(0, Delivery.ATOMIC, 1, Slab.of(bytes), 0, bytes.capacity()), index, formatter, true);
     }
 
     @Test
@@ -47,7 +47,7 @@ class OverwrittenEntriesTest {
 
         try (Disk disk = new JvmDisk(folder)) {
             entries.save(disk);
-            entries.save(disk);
+            entries.dismiss(disk);
             assertEquals(List.of("overwritten-000000001"), saved(disk));
         }
         assertEquals("""
@@ -77,16 +77,30 @@ class OverwrittenEntriesTest {
         try (Disk disk = new JvmDisk(folder)) {
             add(7, "routine");
             entries.save(disk);
-            entries.dismiss();
+            entries.dismiss(disk);
             add(8, "suspect");
             entries.markForReview(disk);
             add(9, "later");
             entries.save(disk);
 
             assertEquals(
-                    List.of("overwritten-000000001", "overwritten-000000002.review", "overwritten-000000003"),
+                    List.of("overwritten-000000001", "overwritten-000000002.review", "overwritten-000000003.pending"),
                     saved(disk));
             assertEquals(List.of("overwritten-000000002.review"), OverwrittenEntries.toReview(disk));
+        }
+    }
+
+    @Test
+    void files_are_marked_if_the_node_has_crashed_before_its_decision() throws IOException {
+        try (Disk disk = new JvmDisk(folder)) {
+            add(7, "chairs");
+            entries.save(disk);
+            entries.markAbandoned(disk);
+            assertEquals(List.of(), OverwrittenEntries.toReview(disk));
+
+            new OverwrittenEntries().markAbandoned(disk);
+
+            assertEquals(List.of("overwritten-000000001.review"), OverwrittenEntries.toReview(disk));
         }
     }
 
