@@ -1,4 +1,5 @@
-# Three instances of the sample, which heal without a human. Before you apply this file:
+# Three instances of the sample, under the consistent contract: the group is on disk, a lock never has two holders,
+# and no acknowledged write is lost. It needs three machines, and serves while two of them run. Before you apply this file:
 #   printf 'k1 = %s\n' "$(openssl rand -base64 32)" >group
 #   kubectl create secret generic shop --from-file=group && rm group
 # and set 'image' below to that of your registry. See docs/guide/spring.md.
@@ -11,19 +12,28 @@ data:
   application.yaml: |
     consort:
       node.name: ${POD_NAME}
+      data: /var/lib/shop
       transports.tcp.bind: ${POD_IP}
       group:
         seeds: dns:shop-members:7800
-        found.quorum: 2
-        unlisted.timeout.ms: 15000
+        found.quorum: 3
+        protocol: quorum
+        quorum.storage: durable
+        # The voters. The group is founded only when each of them has answered that it has no log.
+        policy: static
+        static.members: shop-0,shop-1,shop-2
         security: encrypted
         security.secrets: /run/secrets/shop/group
+    # The probes are /livez and /readyz on the application's port.
+    management.endpoint.health.probes.add-additional-paths: true
     management.endpoint.health.group.readiness.include: readinessState,consort
-    # The sample has no authentication, so it does not expose the endpoint 'consort' here.
-    management.endpoints.web.exposure.include: health,prometheus
+    # The Actuator can change the group and has no authentication here, so only 'kubectl port-forward' reaches it.
+    management.server: {address: 127.0.0.1, port: 8081}
+    management.endpoints.web.exposure.include: health,consort
+    management.endpoint.consort.access: unrestricted
     server.address: 0.0.0.0
 ---
-# For the instances: it lists every pod that exists, ready or not.
+# For the instances: they have to find each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -59,17 +69,16 @@ spec:
     matchLabels: {app.kubernetes.io/name: shop}
 ---
 apiVersion: apps/v1
-kind: Deployment
+kind: StatefulSet
 metadata:
   name: shop
   labels: {app.kubernetes.io/name: shop}
 spec:
-  # Keep found.quorum above half of replicas + maxSurge.
+  serviceName: shop-members
+  # Further replicas serve without a vote. Before you scale to one or two, change the voters as the guide says.
   replicas: 3
-  strategy:
-    # The next pod stops only when the last new one has the data. With a surge, three new pods could
-    # start an empty group while the only old one that is left is cut off.
-    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
+  # No pod is ready before a majority runs.
+  podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: shop}
   template:
@@ -85,19 +94,19 @@ spec:
         runAsGroup: 10001
         fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
-      # The data is in memory, so it is lost with the last pod.
+      # Each voter has its own machine, and its own zone if possible. Remove the first constraint on a smaller test cluster.
       topologySpreadConstraints:
         - maxSkew: 1
+          minDomains: 3
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
-          nodeTaintsPolicy: Honor
-          matchLabelKeys: [pod-template-hash]
           labelSelector:
             matchLabels: {app.kubernetes.io/name: shop}
+            matchExpressions:
+              - {key: apps.kubernetes.io/pod-index, operator: In, values: ["0", "1", "2"]}
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
-          matchLabelKeys: [pod-template-hash]
           labelSelector:
             matchLabels: {app.kubernetes.io/name: shop}
       containers:
@@ -116,17 +125,17 @@ spec:
             - {name: http, containerPort: 8080}
             - {name: group, containerPort: 7800}
           startupProbe:
-            httpGet: {path: /actuator/health/liveness, port: http}
+            httpGet: {path: /livez, port: http}
             periodSeconds: 2
             failureThreshold: 90
-          # It fails if the member has ended unasked, but never because the group is blocked: a restart would destroy the data.
+          # It fails if the member has ended unasked, but never because the group is blocked: a restart would not help.
           livenessProbe:
-            httpGet: {path: /actuator/health/liveness, port: http}
+            httpGet: {path: /livez, port: http}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 3
           readinessProbe:
-            httpGet: {path: /actuator/health/readiness, port: http}
+            httpGet: {path: /readyz, port: http}
             periodSeconds: 2
             timeoutSeconds: 5
           resources:
@@ -137,6 +146,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           volumeMounts:
+            - {name: data, mountPath: /var/lib/shop}
             - {name: tmp, mountPath: /tmp}
             - {name: config, mountPath: /run/config/shop, readOnly: true}
             - {name: secrets, mountPath: /run/secrets/shop, readOnly: true}
@@ -145,3 +155,10 @@ spec:
         - {name: config, configMap: {name: shop}}
         # Consort refuses a secret that all users can read.
         - {name: secrets, secret: {secretName: shop, defaultMode: 0440}}
+  volumeClaimTemplates:
+    # A vote belongs to this volume, which outlives its pod.
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 1Gi}

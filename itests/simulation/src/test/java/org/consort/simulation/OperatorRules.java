@@ -246,11 +246,6 @@ final class OperatorRules {
         promised.clear();
     }
 
-    /** What the running processes have had must be served. A rescue file is not enough. */
-    void promiseHeld() {
-        held.values().forEach(promised::addAll);
-    }
-
     /** The writes that a backup which begins now must have. */
     Set<String> promised() {
         return Set.copyOf(promised);

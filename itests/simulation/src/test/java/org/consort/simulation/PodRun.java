@@ -2,17 +2,17 @@ package org.consort.simulation;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.consort.Group;
 import org.consort.GroupSettings;
+import org.consort.Outcome;
 import org.consort.View;
 import org.consort.control.machine.ControlFactory;
 import org.consort.database.machine.DatabaseFactory;
@@ -28,88 +28,92 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The simulated operator as a Kubernetes Deployment, with the settings of
- * {@code docs/templates/spring-boot/kubernetes.yaml}. A pod has a new name and address, and no volume. The tasks stay
- * within the assumptions in {@code docs/reference/guarantees.md}. {@link LockClients} and {@link OperatorRules} check
- * the applications, and the group must serve within 30 s after DNS is right.
+ * The simulated operator as Kubernetes, with the settings of the manifests in {@code docs/templates/spring-boot}. Under
+ * both contracts, the group must serve within 30 s after the pods can reach each other, and {@link OperatorRules}
+ * checks the applications. Under the consistent contract, no loss is excused, and {@link LockClients} checks a lock.
  */
 final class PodRun {
 
     private static final Logger LOG = LoggerFactory.getLogger(PodRun.class);
     private static final int TASKS = 3;
+    private static final int REPLICAS = 3;
     private static final long STEP_MILLIS = 100;
     private static final long HEAL_MILLIS = 30_000;
-    private static final long UNLISTED_MILLIS = 15_000;
 
-    /** What happens to the Deployment. */
+    /** The two manifests. */
+    enum Contract {
+        /** A StatefulSet: the replacement of a pod has its name and its volume. */
+        CONSISTENT(GroupSettings.named("shop")
+                .protocol("quorum")
+                .with("quorum.storage", "durable")
+                .with("policy", "static")
+                .with("static.members", "shop-0,shop-1,shop-2")),
+        /** A Deployment: each pod has a new name, and no volume. */
+        AVAILABLE(GroupSettings.named("shop").with("policy", "last-survivor"));
+
+        final GroupSettings settings;
+
+        Contract(GroupSettings settings) {
+            this.settings = settings.seeds("dns:shop:7800").with("found.quorum", "2");
+        }
+    }
+
+    /** What happens to the pods. */
     enum Task {
-        /** Machines fail with any number of pods, which stay in DNS for a while. */
+        /** Machines fail with any number of pods, which stay in DNS. */
         LOSE,
         /** Any number of containers are killed, and restart in their pods. */
         KILL,
         ROLL_OUT,
         SCALE_TO_ZERO,
-        /** Pods are removed and replaced, but still run behind a partition. */
-        REMOVE,
-        /**
-         * All pods are cut off, evicted and replaced. Some stay in DNS, because their machines can't confirm their end.
-         */
-        EVICT,
-        /** All pods but one are lost, and that one is out of reach while the new ones start. */
-        HIDE_SURVIVOR,
-        /** A member is cut off while a rollout replaces all others. */
-        ROLL_OUT_BESIDE_PARTITION,
+        /** To one pod, then to five, and back. A durable group changes its voters as the guide says. */
+        SCALE,
+        /** A pod is replaced, and so is its volume. */
+        LOSE_VOLUME,
+        /** Pods are cut off with a name server that repeats its last answer. A Deployment replaces them. */
+        PARTITION,
         DNS_OUTAGE
     }
 
     private final SeededRandom random;
     private final SimSite site;
     private final VirtualClock clock;
+    private final Contract contract;
     private final OperatorRules rules;
     private final LockClients locks;
-    private final GroupSettings settings;
-    private final int replicas;
-    private final long staleMillis;
     private final List<String> story = new ArrayList<>();
 
-    /** The pods that the Deployment wants. */
+    /** The pods that Kubernetes wants. */
     private final List<SimMachine> pods = new ArrayList<>();
 
     private final List<SimMachine> all = new ArrayList<>();
-    private final NavigableMap<Long, List<String>> dns = new TreeMap<>(Map.of(Long.MIN_VALUE, List.of()));
-    private final Set<String> withoutDns = new HashSet<>();
-    private final Map<SimMachine, Long> pausedUntilNanos = new HashMap<>();
+    private final List<String> listed = new ArrayList<>();
 
-    /** One side of the partition. */
-    private final List<SimMachine> beyond = new ArrayList<>();
+    /** The pods that are cut off, and what their name server answers. */
+    private final Map<String, List<String>> cutOff = new HashMap<>();
 
     private final List<Runnable> repairs = new ArrayList<>();
-    private double failingShare;
+    private boolean isDnsDown;
     private Optional<String> holder = Optional.empty();
 
-    private PodRun(long seed, SimSite site) {
+    private PodRun(long seed, SimSite site, Contract contract) {
         this.random = new SeededRandom(seed ^ 0x90D5);
         this.site = site;
         this.clock = site.clock();
+        this.contract = contract;
         this.rules = new OperatorRules(clock, 2_000);
         this.locks = new LockClients(clock);
-        this.replicas = random.pick(List.of(2, 3, 3, 3, 4, 5));
-        this.staleMillis = random.pick(List.of(0L, UNLISTED_MILLIS / 5));
-        this.settings = GroupSettings.named("orders")
-                .protocol(seed % 2 == 0 ? "ring" : "quorum")
-                .seeds("dns:shop:7800")
-                .with("found.quorum", String.valueOf(replicas / 2 + 1))
-                .with("unlisted.timeout.ms", String.valueOf(UNLISTED_MILLIS));
-        site.setNameServer(this::lookUp);
+        site.setNameServer(node -> Optional.of(cutOff.getOrDefault(node, List.copyOf(listed)))
+                .filter(addresses -> !addresses.isEmpty() && !isDnsDown));
     }
 
-    /** Runs random tasks, or else the given ones. */
+    /** Runs random tasks, or else the given ones. An even seed has the consistent contract. */
     static void run(long seed, Task... tasks) {
         try (SimSite site = new SimSite(
                 seed,
                 List.of(new RingFactory(), new QuorumFactory()),
                 List.of(new DatabaseFactory(), new MemoryFactory(), new ControlFactory(), new EquilibriumFactory()))) {
-            PodRun run = new PodRun(seed, site);
+            PodRun run = new PodRun(seed, site, seed % 2 == 0 ? Contract.CONSISTENT : Contract.AVAILABLE);
             try {
                 run.work(List.of(tasks));
             } catch (AssertionError | RuntimeException e) {
@@ -122,11 +126,11 @@ final class PodRun {
     }
 
     private void work(List<Task> given) {
-        tell(replicas + " replicas, " + settings.protocol() + ", answers up to " + staleMillis + " ms old");
-        replenish();
+        tell(contract.name());
+        scaleUp(REPLICAS);
         healAndCheck();
         for (int i = 0; i < (given.isEmpty() ? TASKS : given.size()); i++) {
-            pass(random.between(0, 10_000));
+            pass(random.between(0, 5_000));
             Task task = given.isEmpty() ? random.pick(List.of(Task.values())) : given.get(i);
             tell(task.name());
             perform(task);
@@ -136,160 +140,113 @@ final class PodRun {
 
     private void perform(Task task) {
         switch (task) {
-            case LOSE -> lose(some(), random.chance(0.5) ? 0 : random.between(0, 40_000));
+            case LOSE -> lose(some());
             case KILL -> some().forEach(this::restart);
-            case ROLL_OUT -> List.copyOf(pods).forEach(replicas % 2 == 0 ? this::replace : this::replaceWithoutSurge);
+            case ROLL_OUT -> List.copyOf(pods).forEach(this::replace);
             case SCALE_TO_ZERO -> scaleToZero();
-            case REMOVE -> remove(random.chance(0.5) ? some() : allBut(random.pick(pods)));
-            case EVICT -> evict();
-            case HIDE_SURVIVOR -> hideSurvivor();
-            case ROLL_OUT_BESIDE_PARTITION -> rollOutBesidePartition();
+            case SCALE -> scale();
+            case LOSE_VOLUME -> loseVolume(random.pick(pods));
+            case PARTITION -> partition(some());
             case DNS_OUTAGE -> outage();
-        }
-        if (random.chance(0.3)) {
-            failingShare = random.pick(List.of(0.3, 1.0));
-            tell("lookups fail: " + failingShare);
-            pass(random.between(0, 25_000));
-            failingShare = 0;
         }
     }
 
     // ---- the tasks
 
-    private void lose(List<SimMachine> lost, long listedMillis) {
-        tell(names(lost) + " are lost, and listed for " + listedMillis + " ms");
+    private void lose(List<SimMachine> lost) {
+        tell(names(lost) + " are lost");
         lost.forEach(pod -> kill(pod, true));
+        pass(random.between(0, 20_000));
         pods.removeAll(lost);
-        if (random.chance(0.5)) {
-            replenish();
-        }
-        pass(listedMillis);
-        lost.forEach(this::unlist);
-        replenish();
+        scaleUp(REPLICAS);
     }
 
     private void restart(SimMachine pod) {
         tell(pod.name() + " is killed");
         kill(pod, false);
-        pod.moveLogAway();
+        if (!isConsistent()) {
+            pod.moveLogAway();
+        }
         startSoon(pod);
     }
 
     private void replace(SimMachine old) {
-        SimMachine next = newPod();
-        await(next.name() + " is ready", () -> isActive(next));
+        if (!isConsistent()) {
+            scaleUp(REPLICAS + 1);
+            awaitReady();
+        }
         delete(old);
-    }
-
-    private void replaceWithoutSurge(SimMachine old) {
-        delete(old);
-        SimMachine next = newPod();
-        await(next.name() + " is ready", () -> isActive(next));
-    }
-
-    private void delete(SimMachine pod) {
-        rules.observe(pod);
-        pods.remove(pod);
-        pod.stop();
-        await(pod.name() + " stops", () -> !pod.runs());
-        rules.forget(pod);
-        unlist(pod);
+        scaleUp(REPLICAS);
+        awaitReady();
     }
 
     private void scaleToZero() {
-        rules.excuseLosses();
+        excuseLosses();
         List.copyOf(pods).forEach(this::delete);
         pass(random.between(0, 20_000));
-        replenish();
+        scaleUp(REPLICAS);
     }
 
-    private void remove(List<SimMachine> removed) {
-        rules.excuseLosses();
-        // A complete group that can't reach DNS has no way to find out that all of it was removed.
-        boolean hasDns = removed.size() == pods.size() || random.chance(0.5);
-        tell(names(removed) + " are removed, " + (hasDns ? "with" : "without") + " DNS");
-        withoutDns.addAll(hasDns ? List.of() : names(removed));
-        pods.removeAll(removed);
-        // The platform may remove them before or after the network fails, or while they are paused.
-        List<Runnable> steps = new ArrayList<>(List.of(() -> partition(removed)));
-        steps.add(random.below(2), () -> removed.forEach(this::unlist));
-        steps.get(0).run();
-        pass(pods.isEmpty() || random.chance(0.3) ? 0 : random.between(0, 30_000));
-        if (random.chance(0.4)) {
-            long millis = random.between(1_000, random.chance(0.5) ? 5_000 : 40_000);
-            removed.forEach(pod -> pause(pod, millis));
-        }
-        steps.get(1).run();
-        replenish();
-        if (random.chance(0.5)) {
-            heal();
-        }
-        pass(random.between(0, 25_000));
-        repair();
-        withoutDns.clear();
-        pass(random.between(0, 15_000));
-        removed.forEach(pod -> kill(pod, true));
+    private void scale() {
+        Set<String> others = Set.of("shop-1", "shop-2");
+        changeVoters(others, Set.of());
+        scaleDown(1);
+        healAndCheck();
+        scaleUp(5);
+        healAndCheck();
+        changeVoters(Set.of(), others);
+        scaleDown(REPLICAS);
     }
 
-    private void evict() {
-        rules.excuseLosses();
-        List<SimMachine> evicted = List.copyOf(pods);
-        List<SimMachine> listed = some();
-        partition(evicted);
-        pods.clear();
-        evicted.stream().filter(pod -> !listed.contains(pod)).forEach(this::unlist);
-        if (random.chance(0.3)) {
-            long millis = random.between(1_000, 50_000);
-            evicted.forEach(pod -> pause(pod, millis));
-        }
-        replenish();
-        pass(random.between(20_000, 45_000));
-        if (random.chance(0.5)) {
-            lose(List.of(random.pick(pods)), 0);
-        }
-        pass(random.between(0, 20_000));
-        evicted.forEach(pod -> kill(pod, true));
-        listed.forEach(this::unlist);
-        repair();
+    private void loseVolume(SimMachine pod) {
+        delete(pod);
+        pod.moveLogAway();
+        scaleUp(REPLICAS);
+        await("one group", this::isTogether);
+        changeVoters(Set.of(pod.name()), Set.of(pod.name()));
     }
 
-    private void hideSurvivor() {
-        SimMachine survivor = random.pick(pods);
-        long millis = random.between(20_000, 50_000);
-        if (random.chance(0.5)) {
-            partition(List.of(survivor));
-        } else {
-            pause(survivor, millis);
+    private void partition(List<SimMachine> side) {
+        tell(names(side) + " are cut off");
+        excuseLosses();
+        for (SimMachine pod : side) {
+            cutOff.put(pod.name(), List.copyOf(listed));
+            pods.stream().filter(other -> !side.contains(other)).forEach(other -> repairs.add(site.cut(pod, other)));
         }
-        lose(allBut(survivor), 0);
-        pass(millis);
-        repair();
-    }
-
-    private void rollOutBesidePartition() {
-        if (replicas > 2) {
-            SimMachine apart = random.pick(pods);
-            partition(List.of(apart));
-            allBut(apart).forEach(this::replace);
-            pass(random.between(0, 40_000));
-            repair();
+        pass(random.between(0, 10_000));
+        side.forEach(pod -> listed.remove(pod.address()));
+        if (!isConsistent()) {
+            pods.removeAll(side);
+            scaleUp(REPLICAS);
         }
+        pass(random.between(0, 30_000));
+        tell("the network is repaired");
+        repairs.forEach(Runnable::run);
+        repairs.clear();
+        cutOff.clear();
+        // The kubelet now learns that its pods were deleted.
+        pass(random.between(0, 5_000));
+        side.forEach(pod -> kill(pod, true));
+        pods.removeAll(side);
+        scaleUp(REPLICAS);
     }
 
     private void outage() {
-        // By then, the nodes that were lost earlier are known to have ended.
-        pass(HEAL_MILLIS);
-        failingShare = 1;
-        for (long millis = 0; millis < 2 * UNLISTED_MILLIS; millis += STEP_MILLIS) {
+        isDnsDown = true;
+        for (long millis = 0; millis < HEAL_MILLIS; millis += STEP_MILLIS) {
             pass(STEP_MILLIS);
-            if (!pods.stream().allMatch(PodRun::isActive)) {
-                throw new AssertionError("Heals: an outage of DNS has stopped a complete group");
+            if (!isTogether()) {
+                throw new AssertionError("Heals: an outage of DNS has stopped the group");
             }
         }
-        failingShare = 0;
+        isDnsDown = false;
     }
 
-    // ---- pods, DNS and the network
+    // ---- pods
+
+    private boolean isConsistent() {
+        return contract == Contract.CONSISTENT;
+    }
 
     private List<SimMachine> some() {
         List<SimMachine> chosen = new ArrayList<>(pods);
@@ -299,93 +256,94 @@ final class PodRun {
         return chosen;
     }
 
-    private List<SimMachine> allBut(SimMachine spared) {
-        return pods.stream().filter(pod -> pod != spared).toList();
-    }
-
-    private void replenish() {
+    private void scaleUp(int replicas) {
         while (pods.size() < replicas) {
-            newPod();
+            SimMachine pod = site.machine(nextName());
+            tell(pod.name() + " is created");
+            cutOff.keySet().stream().sorted().forEach(other -> repairs.add(site.cut(pod, site.machine(other))));
+            if (!all.contains(pod)) {
+                all.add(pod);
+            }
+            pods.add(pod);
+            listed.remove(pod.address());
+            listed.add(pod.address());
+            startSoon(pod);
         }
     }
 
-    private SimMachine newPod() {
-        SimMachine pod = site.machine((char) ('a' + random.below(26)) + String.valueOf(all.size()));
-        tell(pod.name() + " is created");
-        beyond.forEach(other -> repairs.add(site.cut(pod, other)));
-        all.add(pod);
-        pods.add(pod);
-        List<String> listed = new ArrayList<>(dns.lastEntry().getValue());
-        listed.add(pod.address());
-        dns.put(clock.nowNanos(), listed);
-        startSoon(pod);
-        return pod;
+    private String nextName() {
+        if (!isConsistent()) {
+            return (char) ('a' + random.below(26)) + String.valueOf(all.size());
+        }
+        return IntStream.iterate(0, index -> index + 1)
+                .mapToObj(index -> "shop-" + index)
+                .filter(name -> !names(pods).contains(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void scaleDown(int replicas) {
+        names(pods).stream().sorted().skip(replicas).map(site::machine).forEach(this::delete);
     }
 
     private void startSoon(SimMachine pod) {
-        clock.after(random.between(100, 8_000) * VirtualClock.MILLI, () -> pod.start(settings));
+        clock.after(random.between(100, 8_000) * VirtualClock.MILLI, () -> pod.start(contract.settings));
     }
 
-    private void unlist(SimMachine pod) {
-        tell(pod.name() + " is unlisted");
-        List<String> listed = new ArrayList<>(dns.lastEntry().getValue());
+    private void delete(SimMachine pod) {
+        tell(pod.name() + " is deleted");
+        rules.observe(pod);
+        pods.remove(pod);
+        pod.stop();
+        await(pod.name() + " stops", () -> !pod.runs());
+        rules.forget(pod);
         listed.remove(pod.address());
-        dns.put(clock.nowNanos(), listed);
-    }
-
-    private Optional<List<String>> lookUp(String node) {
-        long asOfNanos = clock.nowNanos() - random.between(0, staleMillis) * VirtualClock.MILLI;
-        return Optional.of(dns.floorEntry(asOfNanos).getValue())
-                .filter(listed -> !listed.isEmpty() && !withoutDns.contains(node) && !random.chance(failingShare));
     }
 
     private void kill(SimMachine pod, boolean losesPower) {
-        rules.excuseLosses();
+        excuseLosses();
         all.forEach(rules::observe);
         pod.kill(losesPower);
         rules.forget(pod);
     }
 
-    private void pause(SimMachine pod, long millis) {
-        tell(pod.name() + " is paused for " + millis + " ms");
-        pod.pause(millis);
-        pausedUntilNanos.put(pod, clock.nowNanos() + millis * VirtualClock.MILLI);
-    }
-
-    private void partition(List<SimMachine> side) {
-        tell(names(side) + " are cut off");
-        beyond.addAll(side);
-        for (SimMachine pod : side) {
-            all.stream().filter(other -> !side.contains(other)).forEach(other -> repairs.add(site.cut(pod, other)));
+    private void changeVoters(Set<String> remove, Set<String> add) {
+        if (isConsistent()) {
+            SimMachine pod = site.machine("shop-0");
+            CompletableFuture<Outcome<?>> outcome = new CompletableFuture<>();
+            pod.execute(() -> Outcome.of(pod.group().orElseThrow().changeVoters(remove, add))
+                    .thenAccept(outcome::complete));
+            await("the voters change", outcome::isDone);
+            outcome.join().orThrow();
         }
-    }
-
-    private void repair() {
-        tell("the network is repaired");
-        repairs.forEach(Runnable::run);
-        repairs.clear();
-        beyond.clear();
     }
 
     // ---- the rules
 
+    private void excuseLosses() {
+        if (!isConsistent()) {
+            rules.excuseLosses();
+        }
+    }
+
     private void healAndCheck() {
-        heal();
+        awaitReady();
+        await("a holder of the lock", () -> !isConsistent() || holder.isPresent());
+        rules.healed();
         rules.setWriting(false);
         await("all requests are answered", () -> rules.isIdle(pods));
         pass(1_000);
-        rules.promiseHeld();
         rules.checkKept(pods);
         rules.setWriting(true);
     }
 
-    private void heal() {
-        pass(staleMillis);
-        tell("DNS is right");
+    private void awaitReady() {
         await(
-                "one group, and a holder of the lock",
-                () -> isTogether() && holder.filter(names(pods)::contains).isPresent());
-        rules.healed();
+                "one group of ready pods",
+                () -> isTogether()
+                        && pods.stream()
+                                .allMatch(pod ->
+                                        pod.group().orElseThrow().status().isReady()));
     }
 
     private boolean isTogether() {
@@ -413,8 +371,8 @@ final class PodRun {
     private void pass(long millis) {
         for (long left = millis; left > 0; left -= STEP_MILLIS) {
             clock.runUntil(clock.nowNanos() + Math.min(left, STEP_MILLIS) * VirtualClock.MILLI);
-            holder = locks.step(all);
-            pods.forEach(pod -> rules.step(pod, clock.nowNanos() <= pausedUntilNanos.getOrDefault(pod, 0L)));
+            holder = isConsistent() ? locks.step(all) : Optional.empty();
+            pods.forEach(pod -> rules.step(pod, false));
             if (clock.isExhausted()) {
                 throw new AssertionError("too many steps, probably a livelock");
             }

@@ -1,13 +1,11 @@
 package org.consort.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -15,12 +13,10 @@ import org.consort.Force;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Outcome;
-import org.consort.ProtocolStack;
-import org.consort.database.Database;
-import org.consort.database.Key;
 import org.consort.database.machine.DatabaseFactory;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
+import org.consort.simulation.PodRun.Contract;
 import org.consort.simulation.PodRun.Task;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimMachine;
@@ -29,33 +25,26 @@ import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** With {@code unlisted.timeout.ms}, the lookups of the seeds say who exists. */
+/** The two contracts of the Spring guide, and a Deployment with the default policy. */
 class PodTest {
 
-    private static final GroupSettings SETTINGS = GroupSettings.named("shop")
-            .seeds("dns:shop:7800")
-            .with("found.quorum", "2")
-            .with("unlisted.timeout.ms", "15000");
+    private static final GroupSettings DEFAULT_POLICY =
+            GroupSettings.named("shop").seeds("dns:shop:7800").with("found.quorum", "2");
 
     @AutoClose
     private final SimSite site =
             new SimSite(1, List.of(new RingFactory(), new QuorumFactory()), List.of(new DatabaseFactory()));
 
-    private final LockClients locks = new LockClients(site.clock());
+    private GroupSettings settings = Contract.AVAILABLE.settings;
 
     @FixedSeeds(100)
-    void random_tasks_of_a_deployment(Seeds.Chunk seeds) {
+    void random_tasks_under_both_contracts(Seeds.Chunk seeds) {
         seeds.forEach(PodRun::run);
     }
 
     @FixedSeeds(100)
-    void removed_pods_stop_before_the_others_continue(Seeds.Chunk seeds) {
-        seeds.forEach(seed -> PodRun.run(seed, Task.REMOVE));
-    }
-
-    @FixedSeeds(100)
-    void evicted_pods_stop_before_their_replacements_found_a_group(Seeds.Chunk seeds) {
-        seeds.forEach(seed -> PodRun.run(seed, Task.EVICT));
+    void pods_are_cut_off_with_their_name_server_and_deleted(Seeds.Chunk seeds) {
+        seeds.forEach(seed -> PodRun.run(seed, Task.PARTITION));
     }
 
     @Test
@@ -64,213 +53,92 @@ class PodTest {
     }
 
     @Test
-    void three_new_pods_found_the_group_beside_a_dead_address_but_two_do_not() {
-        start("dead");
-        site.machine("dead").kill(true);
-        list("a", "b", "dead");
-        start("a", "b");
-        pass(60);
-        assertTrue(
-                group("a").stateDetail().contains("it waits for sim-dead"),
-                group("a").stateDetail());
-
-        list("a", "b", "c", "dead");
-        start("c");
-        pass(20);
+    void a_dead_address_does_not_prevent_a_first_start_under_last_survivor() {
+        startBesideDeadAddress();
         assertTogether("a", "b", "c");
     }
 
     @Test
-    void a_sole_member_stops_when_the_lookups_list_its_replacements_and_they_get_its_state() {
+    void under_the_default_policy_a_first_start_waits_for_a_dead_address_and_names_the_remedy() {
+        settings = DEFAULT_POLICY;
+        startBesideDeadAddress();
+        String detail = group("a").stateDetail();
+        assertTrue(detail.matches(".*waits for sim-dead\\. .*delete its pod.*"), detail);
+
+        list("a", "b", "c");
+        pass(15);
+        assertTogether("a", "b", "c");
+    }
+
+    private void startBesideDeadAddress() {
+        start("dead");
+        site.machine("dead").kill(true);
+        list("a", "b", "c", "dead");
+        start("a", "b", "c");
+        pass(20);
+    }
+
+    @Test
+    void under_last_survivor_new_pods_do_not_wait_for_a_sponsor_that_was_lost() {
         deploy();
+        // This pod yields to the other two pods, which are lost before it has their state.
+        List<Runnable> repairs = Stream.of("b", "c")
+                .map(other -> site.cut(site.machine("a"), site.machine(other)))
+                .toList();
+        pass(10);
         var receipt =
                 ask("a", group -> group.submit(ByteBuffer.allocate(1), "once")).orThrow();
-        shrinkToOne();
-        list("a", "d", "e", "f");
-        pass(7);
-        assertFalse(ask("a", Group::readPoint).isDone());
+        ask("b", group -> group.submit(ByteBuffer.allocate(1))).orThrow();
+        repairs.forEach(Runnable::run);
+        for (int millis = 0; group("a").state() == Group.State.ACTIVE; millis++) {
+            assertTrue(millis < 30_000, "the sides have not met");
+            site.clock().runUntil(site.clock().nowNanos() + VirtualClock.MILLI);
+        }
+        Stream.of("b", "c").forEach(name -> site.machine(name).kill(true));
 
-        start("d", "e", "f");
-        pass(25);
-        assertTogether("a", "d", "e", "f");
+        list("a", "d", "e");
+        start("d", "e");
+        pass(30);
+        assertTogether("a", "d", "e");
         assertEquals(
                 receipt,
                 ask("d", group -> group.submit(ByteBuffer.allocate(1), "once")).orThrow());
     }
 
     @Test
-    void a_sole_member_that_has_slept_through_its_replacement_does_not_serve_again() {
+    void under_the_default_policy_a_deployment_without_a_majority_blocks_until_it_is_forced() {
+        settings = DEFAULT_POLICY;
         deploy();
-        shrinkToOne();
-        cut("a", "d", "e", "f");
-        site.machine("a").pause(40_000);
-        list("a", "d", "e", "f");
-        start("d", "e", "f");
-        pass(35);
-        assertTogether("d", "e", "f");
+        var receipt =
+                ask("a", group -> group.submit(ByteBuffer.allocate(1), "once")).orThrow();
+        Stream.of("b", "c").forEach(name -> site.machine(name).kill(true));
         list("a", "d", "e");
-        pass(7);
-        assertFalse(ask("a", Group::readPoint).isDone());
-    }
-
-    @Test
-    void a_joiner_does_not_count_both_for_its_sponsor_and_for_founders() {
-        deployWithLargeState();
-        site.limitDownlinks(site.machine("f"), 300_000);
-        cut("a", "d", "e");
-        list("a", "d", "e", "f");
-        start("d", "e", "f");
-        passWithLocks(20);
-        cut("a", "f");
-        passWithLocks(40);
-        assertTogether("d", "e", "f");
-    }
-
-    @Test
-    void a_transfer_from_before_a_pause_gives_no_lease() {
-        deployWithLargeState();
-        site.limitDownlinks(site.machine("f"), 300_000);
-        cut("a", "d", "e");
-        list("a", "f");
-        start("f");
-        passWithLocks(3);
-        site.machine("a").pause(40_000);
-        passWithLocks(1);
-        cut("a", "f");
-        list("a", "d", "e", "f");
         start("d", "e");
-        passWithLocks(60);
-        assertTogether("d", "e", "f");
-    }
-
-    @Test
-    void a_group_continues_after_a_long_outage_beside_a_dead_address() {
-        deploy();
-        site.machine("c").kill(true);
-        list("a", "b", "c", "d");
-        start("d");
-        pass(20);
-        Stream.of("a", "b", "d").forEach(name -> site.machine(name).pause(12_000));
-        pass(45);
-        assertTogether("a", "b", "d");
-    }
-
-    @Test
-    void a_joiner_has_a_lease_after_a_long_transfer() {
-        GroupSettings ofFive = SETTINGS.with("found.quorum", "3");
-        list("a", "b", "c");
-        Stream.of("a", "b", "c").forEach(name -> site.machine(name).start(ofFive));
-        pass(20);
-        fill();
-        shrinkToOne();
-        site.limitDownlinks(site.machine("f"), 300_000);
-        list("a", "f", "late");
-        site.machine("f").start(ofFive);
         pass(60);
-        assertTogether("a", "f");
-    }
-
-    private void deployWithLargeState() {
-        deploy();
-        fill();
-        shrinkToOne();
-    }
-
-    /** Writes 10 MB that can't be compressed. */
-    private void fill() {
-        ask("a", group -> group.get(Database.class).create("large")).orThrow();
-        byte[] value = new byte[1_000_000];
-        for (int key = 0; key < 10; key++) {
-            new Random(key).nextBytes(value);
-            Key row = Key.of(key);
-            ask("a", group -> group.get(Database.class).put("large", row, value))
-                    .orThrow();
-        }
-    }
-
-    private void cut(String one, String... others) {
-        Stream.of(others).forEach(other -> site.cut(site.machine(one), site.machine(other)));
-    }
-
-    private void passWithLocks(int seconds) {
-        for (int step = 0; step < 10 * seconds; step++) {
-            site.clock().runUntil(site.clock().nowNanos() + 100 * VirtualClock.MILLI);
-            locks.step(Stream.of("a", "d", "e", "f").map(site::machine).toList());
-        }
-    }
-
-    private void shrinkToOne() {
-        Stream.of("b", "c").forEach(name -> site.machine(name).kill(true));
-        list("a");
-        pass(30);
-        assertTogether("a");
-    }
-
-    @Test
-    void new_pods_found_no_group_beside_a_listed_majority() {
-        deploy();
-        Stream.of("a", "b", "c").forEach(name -> site.machine(name).kill(true));
-        list("a", "b", "d", "e", "f");
-        start("d", "e", "f");
-        pass(60);
+        assertEquals(Group.State.BLOCKED, group("a").state());
         assertEquals(Group.State.JOINING, group("d").state());
-    }
-
-    @Test
-    void a_blocked_member_names_a_new_pod_that_has_stopped_asking() {
-        deploy();
-        Stream.of("b", "c").forEach(name -> site.machine(name).kill(true));
-        list("a", "d");
-        start("d");
-        pass(6);
-        site.machine("d").kill(false);
-        pass(30);
         assertTrue(
-                group("a").stateDetail().contains("it waits for sim-d,"),
+                group("a").stateDetail().contains("the Actuator endpoint"),
                 group("a").stateDetail());
+
+        ask("a", group -> group.changeStack(group.stack(), Force.IF_BLOCKED)).orThrow();
+        pass(10);
+        assertTogether("a", "d", "e");
+        assertEquals(
+                receipt,
+                ask("d", group -> group.submit(ByteBuffer.allocate(1), "once")).orThrow());
     }
 
     @Test
-    void a_sole_member_that_was_paused_serves_only_after_a_lookup() {
-        list("a");
-        site.machine("a").start(SETTINGS.with("found.quorum", "1"));
-        pass(20);
-        assertTogether("a");
-        site.setNameServer(node -> Optional.empty());
-        site.machine("a").pause(20_000);
-        pass(19);
-        assertFalse(ask("a", group -> group.submit(ByteBuffer.allocate(1))).isDone());
-        list("a");
-        pass(2);
-        assertTogether("a");
-    }
-
-    @Test
-    void a_listed_member_confirms_the_others_only_until_it_is_cut_off() {
-        deploy();
-        list("c");
-        pass(20);
-        for (String removed : List.of("a", "b")) {
-            site.cut(site.machine(removed), site.machine("c"));
-            site.machine(removed).pause(4_000);
-        }
-        pass(5);
-        assertFalse(ask("a", Group::readPoint).isDone());
-    }
-
-    @Test
-    void new_pods_that_have_met_a_survivor_wait_for_it() {
-        deploy();
-        Stream.of("b", "c").forEach(name -> site.machine(name).kill(true));
-        pass(5);
-        list("a", "d", "e", "f");
-        start("d", "e", "f");
-        pass(5);
-        site.machine("a").pause(60_000);
-        pass(55);
-        assertEquals(Group.State.JOINING, group("d").state());
-        pass(30);
-        assertTogether("a", "d", "e", "f");
+    void two_voters_with_empty_volumes_found_no_group_while_dns_hides_the_third_voter() {
+        settings = Contract.CONSISTENT.settings;
+        list("shop-0", "shop-1");
+        start("shop-0", "shop-1");
+        pass(60);
+        assertEquals(Group.State.JOINING, group("shop-0").state());
+        assertTrue(
+                group("shop-0").stateDetail().contains("waits for shop-2"),
+                group("shop-0").stateDetail());
     }
 
     @Test
@@ -282,57 +150,6 @@ class PodTest {
         list("a", "b", "c");
         pass(12);
         assertTogether("a", "b", "c");
-    }
-
-    @Test
-    void a_member_that_is_not_listed_stays_while_it_works_with_one_that_is() {
-        deploy();
-        long view = group("c").view().number();
-        list("a", "b");
-        pass(60);
-        assertTogether("a", "b", "c");
-        assertEquals(view, group("c").view().number());
-    }
-
-    @Test
-    void a_group_that_was_wrongly_unlisted_stops_and_continues_with_its_state() {
-        deploy();
-        var receipt =
-                ask("a", group -> group.submit(ByteBuffer.allocate(1), "once")).orThrow();
-        list("other");
-        pass(7);
-        assertFalse(ask("a", Group::readPoint).isDone());
-        list("a", "b", "c");
-        pass(25);
-        assertTogether("a", "b", "c");
-        assertEquals(
-                receipt,
-                ask("b", group -> group.submit(ByteBuffer.allocate(1), "once")).orThrow());
-    }
-
-    @Test
-    void without_dns_a_group_that_misses_a_member_stops_until_it_is_forced() {
-        deploy();
-        site.setNameServer(node -> Optional.empty());
-        site.machine("c").kill(true);
-        pass(10);
-        assertEquals(Group.State.BLOCKED, group("a").state());
-        assertTrue(
-                group("a").stateDetail().contains("the lookup of the seeds fails"),
-                group("a").stateDetail());
-        assertFalse(ask("a", Group::readPoint).isDone());
-
-        ask("a", group -> group.changeStack(group.stack(), Force.IF_BLOCKED)).orThrow();
-        pass(10);
-        assertTogether("a", "b");
-    }
-
-    @Test
-    void the_group_refuses_to_become_durable() {
-        deploy();
-        ProtocolStack durable = ProtocolStack.of("quorum").with("storage", "durable");
-        String outcome = ask("a", group -> group.changeStack(durable)).toString();
-        assertTrue(outcome.contains("only for groups in memory"), outcome);
     }
 
     private void deploy() {
@@ -349,7 +166,7 @@ class PodTest {
     }
 
     private void start(String... names) {
-        Stream.of(names).forEach(name -> site.machine(name).start(SETTINGS));
+        Stream.of(names).forEach(name -> site.machine(name).start(settings));
     }
 
     private void pass(long seconds) {

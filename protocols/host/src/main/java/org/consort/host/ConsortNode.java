@@ -152,7 +152,7 @@ public final class ConsortNode implements Node {
         List<ModelFactory> models = models(group, own);
         HostSettings checked = HostSettings.of(group, prefixes(models));
         checkProtocol(group, checked, protocol);
-        StackValidator.checkStorage(protocol, protocolSettings(group), environment, checked);
+        StackValidator.checkStorage(protocol, protocolSettings(group), environment);
         GroupCounters counters = new GroupCounters();
         GroupSecurity security =
                 GroupSecurity.read(group.name(), checked.security(), () -> counters.add(Count.FRAMES_FORGED));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.UnknownHostException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.consort.Group;
 import org.consort.GroupListener;
-import org.consort.GroupSettings;
 import org.consort.View;
 import org.consort.host.base.runtime.JvmEnvironment;
 import org.junit.jupiter.api.Tag;
@@ -178,23 +177,12 @@ class DiscoveryTest {
     }
 
     @Test
-    void the_lookups_say_who_exists_only_where_that_is_safe() {
-        GroupSettings pods = new TestCluster()
-                .settings
-                .seeds("dns:all:1")
-                .with("found.quorum", "2")
-                .with("unlisted.timeout.ms", "60000");
-        Map.of(
-                        "7 times", pods.with("unlisted.timeout.ms", "1"),
-                        "policy=majority", pods.with("policy", "last-survivor"),
-                        "looked up", pods.seeds("at-a").with("found.quorum", "0"))
-                .forEach((because, settings) -> {
-                    TestCluster cluster = new TestCluster();
-                    cluster.settings = settings;
-                    String said = assertThrows(IllegalArgumentException.class, () -> cluster.start("a"))
-                            .getMessage();
-                    assertTrue(said.contains(because), said);
-                });
+    void the_removed_setting_is_refused_with_the_two_contracts() {
+        TestCluster cluster = new TestCluster();
+        cluster.settings = cluster.settings.with("unlisted.timeout.ms", "15000");
+        String said = assertThrows(IllegalArgumentException.class, () -> cluster.start("a"))
+                .getMessage();
+        assertTrue(said.matches(".*was removed.*consistent.*available.*"), said);
     }
 
     private static void refused(String because, List<String> seeds, String quorum) {
@@ -211,8 +199,8 @@ class DiscoveryTest {
     @Test
     void a_real_name_leads_to_numbers() throws Exception {
         try (JvmEnvironment jvm = new JvmEnvironment("a", Path.of("target"), false)) {
-            assertTrue(jvm.addressesOf("localhost", "7800", false).contains("127.0.0.1:7800"));
-            assertThrows(UnknownHostException.class, () -> jvm.addressesOf("no-such-host.invalid", "7800", false));
+            assertTrue(jvm.addressesOf("localhost", "7800").contains("127.0.0.1:7800"));
+            assertThrows(IOException.class, () -> jvm.addressesOf("no-such-host.invalid", "7800"));
         }
     }
 }

@@ -254,7 +254,7 @@ final class TestNetwork {
         }
 
         @Override
-        public List<String> addressesOf(String host, String port, boolean isFresh) throws IOException {
+        public List<String> addressesOf(String host, String port) throws IOException {
             return names.look(node, host).stream().map(ip -> ip + ":" + port).toList();
         }
 

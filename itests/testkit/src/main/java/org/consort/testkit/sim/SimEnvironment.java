@@ -100,7 +100,7 @@ final class SimEnvironment implements Environment {
     }
 
     @Override
-    public List<String> addressesOf(String host, String port, boolean isFresh) throws UnknownHostException {
+    public List<String> addressesOf(String host, String port) throws UnknownHostException {
         return process.context().nameServer.apply(process.name()).orElseThrow(() -> new UnknownHostException(host));
     }
 

@@ -70,7 +70,6 @@ final class CommonWork implements DutyCycle.Work {
             if (context.isServing()
                     && parts.submissions.hasWaiting()
                     && !parts.backpressure.isThrottled(now)
-                    && !parts.state.isFenced(now)
                     && parts.state.excluded().isEmpty()) {
                 parts.driver.submitWaiting(parts.state.ordinal(), now);
                 wasWindowFull = parts.submissions.hasWaiting() && !protocolAccepts();

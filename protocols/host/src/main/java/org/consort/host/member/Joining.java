@@ -141,7 +141,6 @@ abstract sealed class Joining implements Role {
 
         @Override
         void proceed(long nowNanos) {
-            parts.search.watchOwnListing(nowNanos);
             parts.joiner.receiver().ifPresent(receiver -> receiver.tick(nowNanos));
         }
     }

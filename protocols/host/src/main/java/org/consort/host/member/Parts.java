@@ -2,7 +2,6 @@ package org.consort.host.member;
 
 import java.util.Collection;
 import java.util.Optional;
-import java.util.Set;
 import org.consort.MemberId;
 import org.consort.host.admission.discovery.GroupSearch;
 import org.consort.host.admission.join.AdmissionPolicy;
@@ -163,7 +162,7 @@ final class Parts {
         replicas = new Replicas(context, state, membership, models, peerLinks, admission::refusal);
         recovery =
                 new GroupRecovery(context, state, retained, membership, models, storage, peerLinks, replicas, redirect);
-        remainingCopies = new RemainingCopies(context, state, retained, peerLinks, search.listing(), upcalls);
+        remainingCopies = new RemainingCopies(context, state, retained, peerLinks, upcalls);
         joiner = new Joiner(
                 context, state, retained, membership, models, peerLinks, search, recovery, crashReports, redirect);
         retention = new LogRetention(context, state, peerLinks);
@@ -244,12 +243,6 @@ final class Parts {
             return replicas.forceAdvice();
         }
         ForceAdvice force = new ForceAdvice(context.name(), state.namedStack());
-        if (search.listing().isEnabled()) {
-            String doubt = remainingCopies.doubt();
-            return ". The group continues by itself"
-                    + (doubt.isEmpty() ? " once all listed nodes have answered" : ", but " + doubt) + ". "
-                    + force.text(Set.of(), Set.of());
-        }
         return ". " + crashReports.missingReports()
                 + force.text(remainingCopies.withoutFiles(), remainingCopies.unheard());
     }

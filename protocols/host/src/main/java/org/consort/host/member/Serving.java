@@ -23,7 +23,6 @@ final class Serving implements Role {
     private final PartitionProbe probe;
     private final VoterChanges voterChanges;
     private final GracefulLeave leave;
-    private final SelfFencing fencing;
     private final SlowFollower slowFollower;
 
     Serving(Parts parts, FrameDispatcher frames, MemberOwner owner) {
@@ -31,10 +30,8 @@ final class Serving implements Role {
         this.probe = new PartitionProbe(parts.context, parts.peers, parts.paths, parts.search);
         this.voterChanges = new VoterChanges(parts.context, parts.state, parts.peers, parts.sender);
         this.leave = new GracefulLeave(parts.context, parts.state, parts.submissions, owner::request);
-        this.fencing = new SelfFencing(
-                parts.context, parts.state, parts.peers, parts.search, parts.crashReports, parts.sponsor);
         this.slowFollower = new SlowFollower(parts.context, parts.state, parts.storage, parts.logs);
-        parts.membership.subscribe(probe, fencing);
+        parts.membership.subscribe(probe);
         FrameDispatcher.Routes routes = frames.in(Phase.SERVING);
         routes.fromPeer(FrameKind.HEARTBEAT, (from, in, now) -> heartbeat(from, Heartbeat.read(in), now));
         routes.fromPeer(FrameKind.READY, (from, in, now) -> parts.sponsor.ready(from.id, in, now));
@@ -57,10 +54,7 @@ final class Serving implements Role {
     /** A step may end the member, so that is checked again before the steps that rely on it. */
     @Override
     public void tick(long now) {
-        fencing.tick(now);
-        if (!parts.context.hasEnded()) {
-            slowFollower.tick(now);
-        }
+        slowFollower.tick(now);
         if (parts.context.hasEnded()) {
             return;
         }

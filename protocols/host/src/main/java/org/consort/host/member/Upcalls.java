@@ -236,13 +236,8 @@ final class Upcalls implements Parts.Calls {
     }
 
     @Override
-    public void recallJoiners() {
+    public void onLastRound() {
         parts().sponsor.close();
-    }
-
-    @Override
-    public void onlyMembersExist() {
-        parts().crashReports.missingHaveEnded();
     }
 
     @Override

@@ -1,14 +1,18 @@
 package org.consort.spring.boot;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.consort.ConsortException;
 import org.consort.Force;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.ProtocolStack;
-import org.consort.StackChangeResult;
+import org.consort.VoterId;
 import org.consort.monitoring.Inventory;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -17,9 +21,10 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.lang.Nullable;
+import org.springframework.util.StringUtils;
 
 /**
- * The Actuator endpoint with the lists of the console. It can force a group only if
+ * The Actuator endpoint with the lists of the console. It can force a group, or change its voters, only if
  * {@code management.endpoint.consort.access} is {@code unrestricted}.
  */
 @WebEndpoint(id = "consort", defaultAccess = Access.READ_ONLY)
@@ -82,12 +87,45 @@ public class ConsortEndpoint {
         } else if (found.get().state() == Group.State.ACTIVE) {
             return problem(STATUS_CONFLICT, "the group is not blocked, so there is nothing to force");
         }
+        return answer(
+                found.get().changeStack(found.get().stack(), Force.IF_BLOCKED),
+                result -> Map.of("missing", result.missing()));
+    }
+
+    /**
+     * {@linkplain Group#changeVoters Changes the voters} of a durable group, and returns their names. To give a vote to
+     * a voter's new disk, name the voter in both parameters.
+     *
+     * @param list must be {@code voters}
+     * @param remove names of voters, separated by commas
+     * @param add names of members, separated by commas
+     */
+    @WriteOperation
+    public WebEndpointResponse<Map<String, Object>> changeVoters(
+            @Selector String group, @Selector String list, @Nullable String remove, @Nullable String add) {
+        Optional<Group> found = groups.find(group);
+        if (found.isEmpty()) {
+            return problem(WebEndpointResponse.STATUS_NOT_FOUND, "there is no group '" + group + "'");
+        } else if (!list.equals("voters")) {
+            return problem(WebEndpointResponse.STATUS_NOT_FOUND, "only the list 'voters' can be changed");
+        } else if (names(remove).isEmpty() && names(add).isEmpty()) {
+            return problem(WebEndpointResponse.STATUS_BAD_REQUEST, "name a node in 'remove' or 'add'");
+        }
+        return answer(
+                found.get().changeVoters(names(remove), names(add)),
+                voters -> Map.of(
+                        "voters", voters.stream().map(VoterId::name).sorted().toList()));
+    }
+
+    private static Set<String> names(@Nullable String text) {
+        return Set.copyOf(List.of(StringUtils.tokenizeToStringArray(text, ",")));
+    }
+
+    private static <T> WebEndpointResponse<Map<String, Object>> answer(
+            CompletableFuture<T> change, Function<T, Map<String, Object>> body) {
         try {
-            StackChangeResult result = Outcome.of(
-                            found.get().changeStack(found.get().stack(), Force.IF_BLOCKED))
-                    .join()
-                    .orThrow();
-            return new WebEndpointResponse<>(Map.of("missing", result.missing()));
+            return new WebEndpointResponse<>(
+                    body.apply(Outcome.of(change).join().orThrow()));
         } catch (ConsortException e) {
             return problem(
                     e instanceof OutcomeUnknownException

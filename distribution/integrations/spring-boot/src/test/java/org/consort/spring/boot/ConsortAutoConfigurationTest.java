@@ -17,6 +17,7 @@ import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.objects.DistributedCounter;
+import org.consort.processes.Await;
 import org.consort.shedlock.ConsortLockProvider;
 import org.consort.spring.integration.ConsortLockRegistry;
 import org.junit.jupiter.api.AutoClose;
@@ -60,6 +61,27 @@ class ConsortAutoConfigurationTest {
         first.close();
         assertEquals("DOWN", closed.status());
         assertEquals("UP", second.getBean(Groups.class).status());
+    }
+
+    @Test
+    void the_endpoint_changes_the_voters_of_a_durable_group(@TempDir Path data) throws Exception {
+        var context = applications.start(MEMBER + "consort.data=" + data
+                + " consort.group.found=always consort.group.protocol=quorum consort.group.quorum.storage=durable");
+        Group group = context.getBean(Group.class);
+        Await.until(
+                "it votes",
+                () -> group.status().isReady() && !group.status().voters().isEmpty());
+        ConsortEndpoint endpoint = context.getBean(ConsortEndpoint.class);
+
+        assertEquals(
+                Map.of("voters", List.of("n1")),
+                endpoint.changeVoters("main", "voters", "n1", " n1, n1").getBody());
+        var refusal = endpoint.changeVoters("main", "voters", null, "n1,n2");
+        assertEquals(409, refusal.getStatus());
+        assertTrue(String.valueOf(refusal.getBody()).contains("'n2' is not a member"));
+        assertEquals(400, endpoint.changeVoters("main", "voters", "", null).getStatus());
+        assertEquals(404, endpoint.changeVoters("main", "locks", "n1", "n1").getStatus());
+        context.close();
     }
 
     @Test

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
-import org.consort.host.admission.policy.Listing;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.SeedSources;
 
@@ -28,15 +27,14 @@ public final class Discovery {
     private record Found(List<String> addresses, Map<String, String> missing) {}
 
     private final MemberContext context;
-    private final Listing listing;
     private List<String> seeds;
     private boolean looksUp;
     private Optional<Found> found = Optional.empty();
-    private boolean looking;
-    private long nextLookupNanos = Long.MIN_VALUE;
 
-    Discovery(MemberContext context, Listing listing, List<String> seeds) {
-        this.listing = listing;
+    /** The worker clears it, so that the lookups continue even if a full heap has lost a result. */
+    private volatile boolean looking;
+
+    Discovery(MemberContext context, List<String> seeds) {
         this.context = context;
         this.seeds = seeds;
         this.looksUp = SeedSources.looksUp(seeds);
@@ -76,42 +74,22 @@ public final class Discovery {
         return found.map(Found::missing).orElse(Map.of());
     }
 
-    /**
-     * Does nothing while a lookup runs, or if the listing has had one a moment ago. The listing gives a lookup up,
-     * because a full heap may have lost its result.
-     */
-    void startLookup() {
-        long beganNanos = context.now();
-        boolean isLost = listing.isEnabled() && beganNanos > nextLookupNanos + listing.leaseNanos();
-        if (looking && !isLost || beganNanos < nextLookupNanos) {
+    /** Does nothing while a lookup runs. */
+    private void startLookup() {
+        if (looking) {
             return;
         }
-        nextLookupNanos = beganNanos + listing.intervalNanos();
         looking = true;
         List<String> sources = seeds;
         List<String> before = found.map(Found::addresses).orElse(List.of());
         context.executors().workers().execute(() -> {
-            Found now = find(sources, before);
-            context.execute(() -> {
+            try {
+                Found now = find(sources, before);
+                context.execute(() -> found = Optional.of(now));
+            } finally {
                 looking = false;
-                found = Optional.of(now);
-                if (listing.isEnabled()) {
-                    report(now, beganNanos);
-                }
-            });
+            }
         });
-    }
-
-    /** An empty answer counts as a failure, as an unknown name does: a source that is being set up gives it too. */
-    private void report(Found now, long beganNanos) {
-        if (now.missing().isEmpty() && !now.addresses().isEmpty()) {
-            listing.found(now.addresses(), beganNanos, context.now());
-        } else {
-            listing.failed(now.missing().entrySet().stream()
-                    .map(source -> source.getKey() + ": " + source.getValue())
-                    .findFirst()
-                    .orElse("there are no addresses"));
-        }
     }
 
     /** Worker thread. */
@@ -140,8 +118,7 @@ public final class Discovery {
 
     private List<String> resolve(String nameAndPort) throws IOException {
         int colon = nameAndPort.lastIndexOf(':');
-        return context.environment()
-                .addressesOf(nameAndPort.substring(0, colon), nameAndPort.substring(colon + 1), listing.isEnabled());
+        return context.environment().addressesOf(nameAndPort.substring(0, colon), nameAndPort.substring(colon + 1));
     }
 
     private static List<String> readFile(String path) throws IOException {

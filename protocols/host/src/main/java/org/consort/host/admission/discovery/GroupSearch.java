@@ -2,17 +2,14 @@ package org.consort.host.admission.discovery;
 
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.host.admission.discovery.Seeds.Seed;
 import org.consort.host.admission.discovery.Seeds.Status;
-import org.consort.host.admission.policy.Listing;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.network.TransportAddress;
 import org.consort.host.base.wire.JoinResponse;
@@ -34,7 +31,6 @@ public final class GroupSearch {
 
     private final Peers peers;
     private final NetworkPaths paths;
-    private final Listing listing;
     private final Discovery discovery;
     private final Seeds seeds;
     private final long retryNanos;
@@ -73,9 +69,12 @@ public final class GroupSearch {
         this.retryNanos = context.settings().timing().joinRetryNanos();
         this.timeoutNanos = Math.max(4 * retryNanos, context.settings().timing().suspicionNanos() / 2);
         this.foundDelayNanos = context.settings().timing().foundDelayNanos();
-        this.listing = new Listing(context.settings().timing().unlistedNanos());
-        this.discovery = new Discovery(context, listing, configured);
-        this.seeds = new Seeds(paths::own, context.self(), context.settings().foundQuorum(), listing);
+        this.discovery = new Discovery(context, configured);
+        this.seeds = new Seeds(
+                paths::own,
+                context.self().name(),
+                context.settings().foundQuorum(),
+                context.settings().policy());
         if (!discovery.looksUp()) {
             lookUp();
         }
@@ -85,26 +84,6 @@ public final class GroupSearch {
     /** What is known about each address. */
     public Seeds seeds() {
         return seeds;
-    }
-
-    /** Who exists, according to the lookups. */
-    public Listing listing() {
-        return listing;
-    }
-
-    /** Keeps the listing up to date. Call it at every tick, with the argument of {@link Listing#confirmBy}. */
-    public void watchListing(Map<String, Long> contactNanos, long nowNanos) {
-        listing.confirmBy(contactNanos, nowNanos);
-        discovery.startLookup();
-    }
-
-    /** Like {@link #watchListing}, for a node that is no member. */
-    public void watchOwnListing(long nowNanos) {
-        if (listing.isEnabled()) {
-            Map<String, Long> own = new HashMap<>();
-            paths.own().forEach(address -> own.put(address, nowNanos));
-            watchListing(own, nowNanos);
-        }
     }
 
     /** The configured seeds. */
@@ -125,7 +104,6 @@ public final class GroupSearch {
 
     /** Begins a round if one is due, and gives up on addresses that have not answered in time. */
     public void tick(long nowNanos) {
-        watchOwnListing(nowNanos);
         if (!inRound && nowNanos >= nextRoundNanos && discovery.isReady()) {
             beginRound(nowNanos);
         }

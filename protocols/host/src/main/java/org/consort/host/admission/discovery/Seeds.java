@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.MemberId;
-import org.consort.host.admission.policy.Listing;
+import org.consort.View;
 import org.consort.host.admission.policy.RecoveryPolicy;
 import org.consort.host.admission.policy.Unheard;
 import org.consort.host.admission.policy.Unheard.Doubt;
@@ -70,9 +70,6 @@ public final class Seeds {
         /** Whether silence at this address is ignored: a member of the last view was there, and may have moved. */
         boolean mayHaveMoved;
 
-        /** Whether the last node that answered there had the group's state. It stays set while that node is silent. */
-        boolean hadState;
-
         Seed(String address) {
             this.address = address;
         }
@@ -100,10 +97,15 @@ public final class Seeds {
 
     private final Map<String, Seed> all = new LinkedHashMap<>();
     private final Supplier<List<String>> own;
-    private final MemberId selfId;
     private final String self;
     private final int quorum;
-    private final Listing listing;
+
+    /**
+     * Whether this node gives up nodes that stay silent. Under {@code last-survivor}, a member does that too. Where
+     * seeds are looked up, such nodes may never return.
+     */
+    private final boolean givesUpSilentNodes;
+
     private List<String> configured = List.of();
 
     /** Whether the last round may have missed the group. */
@@ -115,13 +117,14 @@ public final class Seeds {
 
     /**
      * @param own the addresses of this node
+     * @param self this node's name
      * @param quorum where seeds are looked up: how many nodes must have met before one founds the group; else 0
+     * @param policy as configured at this node
      */
-    Seeds(Supplier<List<String>> own, MemberId self, int quorum, Listing listing) {
+    Seeds(Supplier<List<String>> own, String self, int quorum, View.Policy policy) {
         this.own = own;
-        this.selfId = self;
-        this.self = self.name();
-        this.listing = listing;
+        this.self = self;
+        this.givesUpSilentNodes = quorum > 0 && policy == View.Policy.LAST_SURVIVOR;
         this.quorum = quorum;
     }
 
@@ -261,7 +264,7 @@ public final class Seeds {
      */
     public Map<String, StateCopy> copies() {
         Map<String, StateCopy> copies = new HashMap<>();
-        for (Seed seed : existing()) {
+        for (Seed seed : all.values()) {
             // A node that refuses this one may have the group, even if it has not said so.
             StateCopy copy =
                     seed.status == Status.TURNED_AWAY ? new StateCopy(StateCopy.Kind.LOG, true, 0, 0, 0) : seed.copy;
@@ -274,42 +277,6 @@ public final class Seeds {
         return copies;
     }
 
-    private List<Seed> existing() {
-        return all.values().stream()
-                .filter(seed -> !listing.excludes(seed.address))
-                .toList();
-    }
-
-    /**
-     * Called at the end of a round in place of {@link #unheard} if the {@link Listing} is enabled. Returns why nodes
-     * that have not answered may have the group; empty if there are none.
-     *
-     * @param isFounder false if this node has retained state
-     */
-    public String doubtOfListing(boolean isFounder, long nowNanos) {
-        Map<String, MemberId> answering = new HashMap<>();
-        own.get().forEach(address -> answering.put(address, selfId));
-        for (Seed seed : all.values()) {
-            if (seed.id.isPresent() && (seed.status == Status.NOT_IN || seed.status == Status.TURNED_AWAY)) {
-                if (listing.isListed(seed.address)) {
-                    answering.put(seed.address, seed.id.get());
-                }
-                seed.hadState = seed.status == Status.TURNED_AWAY || seed.copy.exists();
-            }
-        }
-        listing.answering(answering, nowNanos);
-        // A node with retained state asks those that answer for theirs.
-        return existing().stream()
-                        .noneMatch(seed -> seed.hadState && (isFounder || !answering.containsKey(seed.address)))
-                ? listing.doubtOfFounder(quorum, nowNanos)
-                : listing.doubt(nowNanos);
-    }
-
-    /** Whether fewer nodes have met than {@code found.quorum} requires. */
-    public boolean areTooFew() {
-        return others().size() + 1 < quorum;
-    }
-
     /**
      * Called at the end of a round. Returns these nodes and those that other nodes remember, unless they have answered,
      * and adds to these doubts.
@@ -320,17 +287,24 @@ public final class Seeds {
         names.remove(self);
         others().forEach(names::remove);
         Set<Doubt> doubts = new TreeSet<>(known);
-        boolean isSilent = !missing.isEmpty()
-                || all.values().stream()
-                        .anyMatch(seed -> seed.status == Status.SILENT && !(seed.mayHaveMoved && seed.isGone()));
+        boolean isSilent = !missing.isEmpty() || all.values().stream().anyMatch(this::mayHideGroup);
+        if (givesUpSilentNodes && !isSilent) {
+            names.clear();
+        }
         hidden = isSilent || !names.isEmpty();
         if (isSilent || declined) {
             doubts.add(Doubt.SILENT_SEED);
         }
-        if (areTooFew()) {
+        if (others().size() + 1 < quorum) {
             doubts.add(Doubt.TOO_FEW_NODES);
         }
         return new Unheard(names, doubts);
+    }
+
+    /** A seed with a remedy is never given up: a node runs there, perhaps with the group and another secret. */
+    private boolean mayHideGroup(Seed seed) {
+        boolean isGivenUp = seed.isGone() && (seed.mayHaveMoved || givesUpSilentNodes && seed.remedy.isEmpty());
+        return seed.status == Status.SILENT && !isGivenUp;
     }
 
     /** Whether this node may found the group if it does not exist. */
@@ -355,7 +329,7 @@ public final class Seeds {
 
     /** Names of the nodes that are not in the group either. */
     public List<String> others() {
-        return existing().stream()
+        return all.values().stream()
                 .filter(seed -> seed.status == Status.NOT_IN)
                 .flatMap(seed -> seed.id.stream())
                 .map(MemberId::name)
@@ -389,6 +363,17 @@ public final class Seeds {
      * slow to start, and an operator who followed that advice at each of them would found several groups.
      */
     public String lostStateAdvice() {
+        String silent = all.values().stream()
+                .filter(seed -> quorum > 0 && seed.remedy.isEmpty() && mayHideGroup(seed))
+                .map(seed -> seed.address)
+                .collect(Collectors.joining(", "));
+        if (!silent.isEmpty()) {
+            return ". This node waits for " + silent
+                    + (givesUpSilentNodes
+                            ? " for a few more attempts"
+                            : ". If no node runs there any more, remove the address from DNS or from the file of seeds;"
+                                    + " in Kubernetes, delete its pod with --force");
+        }
         return ". Start the missing nodes, or wait for them. Only if they never return, see 'Starting over with an empty group' in docs/operations/blocked-groups.md";
     }
 

@@ -326,14 +326,11 @@ public final class Joiner {
         if (receiver != null || models.isRestoring() || !search.endRound()) {
             return;
         }
-        String doubt =
-                search.listing().isEnabled() ? search.seeds().doubtOfListing(retained.index() == 0, nowNanos) : "";
-        Decision decision = decide(search.listing().isEnabled() ? unlisted(doubt) : unheard(nowNanos));
+        Decision decision = decide(unheard(nowNanos));
         if (decision.action() == Action.CONTINUE) {
             retainedRestart.restore();
         } else if (decision.action() != Action.FOUND) {
-            boolean isDoubted = decision.action() == Action.WAIT && !doubt.isEmpty();
-            keepSearching(isDoubted ? new Decision(Action.WAIT, "", doubt) : decision, nowNanos);
+            keepSearching(decision, nowNanos);
         } else if (models.isUsed()) {
             context.finish(End.MUST_REJOIN, "the group whose state this node was restoring is gone");
         } else if (context.notes().hasBackup()) {
@@ -359,17 +356,6 @@ public final class Joiner {
             doubts.add(Doubt.UNKNOWN_MEMBERS);
         }
         return search.seeds().unheard(former, doubts);
-    }
-
-    /**
-     * Who may have the state, if the lookups say who exists. A node with state needs no quorum then, as a blocked
-     * member needs none.
-     */
-    private Unheard unlisted(String doubt) {
-        if (retained.index() == 0 && search.seeds().areTooFew()) {
-            return new Unheard(Set.of(), Set.of(Doubt.TOO_FEW_NODES));
-        }
-        return doubt.isEmpty() ? Unheard.NOBODY : Unheard.LISTED;
     }
 
     private Decision decide(Unheard unheard) {
@@ -411,9 +397,7 @@ public final class Joiner {
                     : search.seeds().founder();
         } else if (decision.action() == Action.WAIT && retained.index() > 0) {
             why += retainedRestart.adviceToForce();
-        } else if (decision.action() == Action.WAIT
-                && search.isContactWaitOver(nowNanos)
-                && !search.listing().isEnabled()) {
+        } else if (decision.action() == Action.WAIT && search.isContactWaitOver(nowNanos)) {
             why += search.seeds().lostStateAdvice();
         }
         if (retainedRestart.dueForce().isPresent()) {
@@ -434,12 +418,8 @@ public final class Joiner {
     JoinResponse notInGroup(JoinRequest request) {
         List<String> addresses = search.onJoinRequest(request.joiner());
         StateCopy own = recovery.describe();
-        boolean isReading = context.phase() == Phase.READING || crashReports.isReading();
-        // A founder must not count a node that another group is admitting.
-        if (isReading
-                || recovery.hasLog()
-                || receiver != null && search.listing().isEnabled()) {
-            String why = isReading && !recovery.hasLog() ? "this node is reading its files: " : "";
+        if (context.phase() == Phase.READING || crashReports.isReading() || recovery.hasLog()) {
+            String why = recovery.hasLog() ? "" : "this node is reading its files: ";
             return new JoinResponse(
                     JoinResponse.Verdict.WAIT, why + context.status().stateDetail(), "", addresses, 0, List.of(), own);
         }
@@ -496,8 +476,7 @@ public final class Joiner {
                 retained.retain(state, state.view().line());
             }
         }
-        // The sponsor may still serve. With a new incarnation, founders wait for this node from the beginning.
-        if (mayBeInView || recovery.hasLog() || search.listing().isEnabled()) {
+        if (mayBeInView || recovery.hasLog()) {
             context.finish(End.MUST_REJOIN, why);
         }
     }

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.consort.Group.Condition.Kind;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -467,11 +466,6 @@ public final class Sponsor implements MembershipListener {
         } else if (outgoing.stream.isBroken()) {
             restarts.merge(id.name(), 1, (before, one) -> Math.min(RESTARTS_LIMIT, before + one));
         }
-    }
-
-    /** The nodes that this member sends the state to. */
-    public Stream<Member> joiners() {
-        return transfers.values().stream().map(outgoing -> outgoing.joiner);
     }
 
     public int transfers() {

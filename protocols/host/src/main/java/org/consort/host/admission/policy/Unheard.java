@@ -13,9 +13,6 @@ public record Unheard(Set<String> nodes, Set<Doubt> doubts) {
     /** All nodes that matter have answered. */
     public static final Unheard NOBODY = new Unheard(Set.of(), Set.of());
 
-    /** The {@link Listing} has a doubt. */
-    public static final Unheard LISTED = new Unheard(Set.of(), Set.of(Doubt.LISTING));
-
     /** Why nodes whose names are not known may have the state. */
     public enum Doubt {
         LAST_VIEW_LOST(
@@ -26,8 +23,6 @@ public record Unheard(Set<String> nodes, Set<Doubt> doubts) {
                 true,
                 "when as many nodes as found.quorum have met, and every address has answered, the node"
                         + " whose name sorts first founds the group"),
-        /** The caller has the reason, from the {@link Listing}. */
-        LISTING(true, ""),
         SILENT_SEED(
                 false,
                 "this node founds the group once every other seed has answered that the group isn't"

@@ -62,9 +62,6 @@ public final class CrashReports implements MembershipListener {
     private final Disk disk;
     private final LastViewFile file;
     private final CrashReporter reporter;
-    /** Whether the lookups of the seeds report the ends of nodes, in place of a reporter. */
-    private final boolean isListed;
-
     private final boolean keepsFiles;
     private final long announceNanos;
     private final Set<MemberId> leftOut = new HashSet<>();
@@ -81,6 +78,9 @@ public final class CrashReports implements MembershipListener {
     private boolean writing;
     private boolean changed;
     private boolean warned;
+    /** False in a durable group and under {@code last-survivor}, where a report changes no majority. */
+    private volatile boolean needsReports = true;
+
     private boolean prepared;
     private Runnable whenPrepared = () -> {};
     private Optional<CrashReport> end = Optional.empty();
@@ -119,8 +119,7 @@ public final class CrashReports implements MembershipListener {
         this.onAddress = onAddress;
         this.disk = storage.disk();
         this.file = new LastViewFile(disk);
-        this.isListed = context.settings().timing().unlistedNanos() > 0;
-        this.reporter = isListed ? CrashReporter.NONE : context.environment().crashReporter();
+        this.reporter = context.environment().crashReporter();
         this.keepsFiles = context.environment().keepsFiles();
         this.announceNanos = context.settings().timing().joinRetryNanos() / 2;
     }
@@ -303,16 +302,6 @@ public final class CrashReports implements MembershipListener {
         send(report, peers.members(), nowNanos);
     }
 
-    /** The nodes without which the group has continued are known to have ended, although they have sent no reports. */
-    public void missingHaveEnded() {
-        List<String> names = state.missing().names();
-        if (!names.isEmpty()) {
-            LOG.info("group={} ended={}", context.name(), names);
-            state.missing().clear();
-            write();
-        }
-    }
-
     private void checkContact(Peer dead) {
         CrashReport report = dead.crashReport();
         if (report != null && report.showsContact(context.self(), state.view(), epochs.number())) {
@@ -398,9 +387,6 @@ public final class CrashReports implements MembershipListener {
      * group's state. If not, this call records it.
      */
     public boolean recordJoiner(Member joiner) {
-        if (isListed) {
-            return true;
-        }
         if (state.missing().add(joiner)) {
             write();
         }
@@ -478,6 +464,7 @@ public final class CrashReports implements MembershipListener {
     }
 
     private Update update(CrashReport report) {
+        needsReports = !state.isDurable() && state.view().policy() != View.Policy.LAST_SURVIVOR;
         List<String> addresses = new ArrayList<>();
         for (Member member : state.view().members()) {
             if (!member.id().equals(context.self())) {
@@ -572,7 +559,7 @@ public final class CrashReports implements MembershipListener {
     }
 
     private void warnOnce(String why) {
-        if (!warned) {
+        if (!warned && needsReports) {
             warned = true;
             warn(why);
         }

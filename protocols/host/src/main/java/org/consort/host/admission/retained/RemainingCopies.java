@@ -5,14 +5,12 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.host.admission.policy.Listing;
 import org.consort.host.admission.policy.RecoveryPolicy;
 import org.consort.host.admission.policy.RecoveryPolicy.Action;
 import org.consort.host.admission.policy.RecoveryPolicy.Decision;
@@ -28,8 +26,7 @@ import org.consort.host.kernel.state.GroupState;
 /**
  * Lets a blocked in-memory group continue automatically when the reachable members have all remaining copies of its
  * state: every other node that may have had it asks to join, and has none. Waiting for them could bring nothing back.
- * If the {@link Listing} is enabled, it says which nodes those are. See
- * {@code docs/internals/adr/0041-retained-state.md}. Group's thread.
+ * See {@code docs/internals/adr/0041-retained-state.md}. Group's thread.
  */
 public final class RemainingCopies {
 
@@ -39,25 +36,19 @@ public final class RemainingCopies {
 
     /** Receives the decisions. */
     public interface Listener {
-        /** Joiners that were accepted before, and wait for dead members, have to ask again. */
-        void recallJoiners();
+        /** All nodes have to ask once more, also joiners that were accepted before and wait for dead members. */
+        void onLastRound();
 
         /** No other node can have the group's state, and this member is the one that has to continue the group. */
         void onlyCopiesRemain();
-
-        /** The group works, and the listing shows that no node exists outside it. */
-        void onlyMembersExist();
     }
 
     private final MemberContext context;
     private final GroupState state;
     private final RetainedState retained;
     private final PeerLinks peers;
-    private final Listing listing;
     private final Listener listener;
     private final Map<String, Asking> asking = new HashMap<>();
-    /** When they last asked, if the listing is enabled. */
-    private final Map<String, Long> askedNanos = new HashMap<>();
     /** Names of those that have asked in this round. */
     private final Set<String> confirmed = new HashSet<>();
     /** A round ends when something new is learned. Requests repeat its number, since old ones can arrive late. */
@@ -72,24 +63,16 @@ public final class RemainingCopies {
      * more.
      */
     private boolean isLastRound;
-    /** See {@link Listing#doubt}. */
-    private String doubt = "";
 
     /**
      * A node without the group's state.
      *
      * @param others see {@link JoinRequest#others}
      */
-    private record Asking(Member node, Set<String> others, StateCopy copy) {}
+    private record Asking(MemberId id, Set<String> others, StateCopy copy) {}
 
     public RemainingCopies(
-            MemberContext context,
-            GroupState state,
-            RetainedState retained,
-            PeerLinks peers,
-            Listing listing,
-            Listener listener) {
-        this.listing = listing;
+            MemberContext context, GroupState state, RetainedState retained, PeerLinks peers, Listener listener) {
         this.context = context;
         this.state = state;
         this.retained = retained;
@@ -109,18 +92,10 @@ public final class RemainingCopies {
             asking.remove(id.name());
             return;
         }
-        if (listing.isEnabled()) {
-            askedNanos.put(id.name(), nowNanos);
-        }
-        Asking now = new Asking(request.joiner(), Set.copyOf(request.others()), request.copy());
+        Asking now = new Asking(id, Set.copyOf(request.others()), request.copy());
         if (!now.equals(asking.put(id.name(), now))) {
             confirmed.remove(id.name());
-            // The earlier node at that address can't ask any more.
-            asking.values()
-                    .removeIf(other -> listing.isEnabled()
-                            && !other.equals(now)
-                            && other.node().addresses().equals(now.node().addresses()));
-            if (listing.isEnabled() ? exists(now) : mayHaveState().contains(id.name())) {
+            if (mayHaveState().contains(id.name())) {
                 // It may have had the state until now, and have given it to nodes that had none when they asked.
                 change(nowNanos);
             }
@@ -175,49 +150,15 @@ public final class RemainingCopies {
 
     private Map<String, StateCopy> copies() {
         Map<String, StateCopy> copies = new HashMap<>();
-        asking.values().stream()
-                .filter(this::exists)
-                .forEach(each -> copies.put(each.node().name(), each.copy()));
+        asking.forEach((name, node) -> copies.put(name, node.copy()));
         return copies;
     }
 
-    private boolean exists(Asking other) {
-        return !listing.isEnabled()
-                || !other.node().addresses().values().stream().allMatch(listing::excludes);
-    }
-
     private Decision decide() {
-        Set<String> names = listing.isEnabled() ? new TreeSet<>(copies().keySet()) : mayHaveState();
-        names.removeIf(name -> listing.isEnabled() ? confirmed.contains(name) : isReachable(name) || hasNoState(name));
-        Unheard unheard = doubt.isEmpty() ? new Unheard(names, Set.of()) : Unheard.LISTED;
-        return RecoveryPolicy.decide(context.self().name(), state.describe(), copies(), unheard, Optional.empty());
-    }
-
-    /** What a blocked group still waits for before it continues by itself, if the listing is enabled; may be empty. */
-    public String doubt() {
-        return doubt;
-    }
-
-    private void checkListing(long nowNanos) {
-        Map<String, MemberId> answering = new HashMap<>();
-        state.view().members().stream()
-                .filter(this::isReachable)
-                .forEach(member -> answering.putAll(Listing.entries(member)));
-        askedNanos.keySet().retainAll(asking.keySet());
-        askedNanos.forEach((name, lastNanos) -> {
-            Member node = Objects.requireNonNull(asking.get(name)).node();
-            if (nowNanos - lastNanos < listing.quietNanos()
-                    && node.addresses().values().stream().anyMatch(listing::isListed)) {
-                answering.putAll(Listing.entries(node));
-            }
-        });
-        listing.answering(answering, nowNanos);
-        doubt = listing.doubt(nowNanos);
-        if (!doubt.isEmpty()) {
-            isLastRound = false;
-        } else if (state.stalled().isEmpty()) {
-            listener.onlyMembersExist();
-        }
+        Set<String> unheard = mayHaveState();
+        unheard.removeIf(name -> isReachable(name) || hasNoState(name));
+        return RecoveryPolicy.decide(
+                context.self().name(), state.describe(), copies(), new Unheard(unheard, Set.of()), Optional.empty());
     }
 
     /**
@@ -276,21 +217,14 @@ public final class RemainingCopies {
         if (!isBlocked) {
             asking.clear();
         }
-        if (listing.isEnabled()) {
-            checkListing(nowNanos);
-        }
         if (!isBlocked || was != hasMajority) {
             change(nowNanos);
         } else if (nowNanos - changedNanos < (hasMajority ? MAJORITY_FACTOR : 1) * quietNanos) {
             return;
-        } else if (!doubt.isEmpty()) {
-            listener.recallJoiners();
-            context.statusChanged();
         } else if (!isLastRound) {
             isLastRound = true;
             nextRound();
-
-            listener.recallJoiners();
+            listener.onLastRound();
         } else if (noOtherNodeHasState() && isInitiator()) {
             continueOrYield(nowNanos);
         } else {

@@ -1,7 +1,5 @@
 package org.consort.host.base.network;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,19 +28,6 @@ public record TransportAddress(String transport, String address) {
         return member.addresses().entrySet().stream()
                 .map(each -> new TransportAddress(each.getKey(), each.getValue()))
                 .toList();
-    }
-
-    /** The address in a form that can be compared: an IPv6 address can be written in several ways. Does no lookup. */
-    public String canonicalAddress() {
-        int end = address.indexOf(']');
-        try {
-            return address.startsWith("[") && end > 0
-                    ? "[" + InetAddress.getByName(address.substring(0, end + 1)).getHostAddress()
-                            + address.substring(end)
-                    : address;
-        } catch (UnknownHostException invalid) {
-            return address;
-        }
     }
 
     /** As text; the transport's name is left out if it is this one. */

@@ -9,18 +9,6 @@ import java.util.List;
  */
 public interface CrashReporter {
 
-    /** Reports nothing, and starts no process. */
-    CrashReporter NONE = new CrashReporter() {
-        @Override
-        public void set(String key, List<String> addresses, byte[] message) {}
-
-        @Override
-        public void remove(String key) {}
-
-        @Override
-        public void send(String key) {}
-    };
-
     /** A node uses this until {@link #nodeClosed}. */
     default void nodeOpened() {}
 

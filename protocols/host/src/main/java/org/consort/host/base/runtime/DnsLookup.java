@@ -18,25 +18,37 @@ import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
 
 /**
- * Asks name servers for the addresses of a host, with the JDK's DNS client. {@code InetAddress} would answer from a
- * cache that only a setting for the whole JVM can turn off. The methods block.
+ * Looks a host up in the hosts file, and then asks name servers with the JDK's DNS client. {@code InetAddress} would
+ * answer from a cache that only a setting for the whole JVM can turn off. The methods block.
  *
  * @param servers a URL of the JNDI DNS provider
  * @param configuration the lines of {@code resolv.conf}, for the search list, which that client ignores
+ * @param hosts the lines of the hosts file
  */
-record DnsLookup(String servers, List<String> configuration) {
+record DnsLookup(String servers, List<String> configuration, List<String> hosts) {
 
-    private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
-
-    /** Uses the name servers of this machine. */
+    /** Uses the name servers of this machine, and the hosts file of this JVM. */
     static DnsLookup ofSystem() throws IOException {
         return new DnsLookup(
-                "dns:",
-                Files.exists(RESOLV_CONF) ? Files.readAllLines(RESOLV_CONF, StandardCharsets.ISO_8859_1) : List.of());
+                "dns:", linesOf("/etc/resolv.conf"), linesOf(System.getProperty("jdk.net.hosts.file", "/etc/hosts")));
     }
 
-    /** Returns the host's IPv4 addresses, or else its IPv6 addresses. */
+    private static List<String> linesOf(String path) throws IOException {
+        Path file = Path.of(path);
+        return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
+    }
+
+    /** Returns the host's entries in the hosts file, or else its IPv4 addresses, or else its IPv6 addresses. */
     List<String> addressesOf(String host) throws IOException {
+        List<String> entries = hosts.stream()
+                .map(line -> List.of(line.replaceFirst("#.*", "").strip().split("\\s+", -1)))
+                .filter(words -> words.stream().skip(1).anyMatch(host::equalsIgnoreCase))
+                .map(words -> words.get(0))
+                .toList();
+        return entries.isEmpty() ? askServers(host) : entries;
+    }
+
+    private List<String> askServers(String host) throws IOException {
         try {
             DirContext dns = new InitialDirContext(new Hashtable<>(Map.of(
                     Context.INITIAL_CONTEXT_FACTORY,

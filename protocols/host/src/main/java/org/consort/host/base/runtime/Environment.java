@@ -86,12 +86,11 @@ public interface Environment {
     }
 
     /**
-     * Resolves a host name to all its addresses, as a transport dials them. May block.
+     * Resolves a host name to all its addresses, as a transport dials them. Uses no cache in this process. May block.
      *
-     * @param isFresh whether to ask the name servers, and no cache in this process
      * @throws IOException if the name is unknown, or no name server answers
      */
-    List<String> addressesOf(String host, String port, boolean isFresh) throws IOException;
+    List<String> addressesOf(String host, String port) throws IOException;
 
     /**
      * Whether this is a loopback address at which no process listens. Unlike a dial, the check can't be misled by a

@@ -1,14 +1,12 @@
 package org.consort.host.base.runtime;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +22,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.consort.Registration;
 import org.consort.host.base.runtime.Environment.TaskExecutor;
 import org.consort.internal.Daemons;
@@ -192,11 +189,9 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     }
 
     @Override
-    public List<String> addressesOf(String host, String port, boolean isFresh) throws IOException {
-        Stream<String> found = isFresh
-                ? DnsLookup.ofSystem().addressesOf(host).stream()
-                : Arrays.stream(InetAddress.getAllByName(host)).map(InetAddress::getHostAddress);
-        return found.map(ip -> (ip.indexOf(':') < 0 ? ip : "[" + ip + "]") + ":" + port)
+    public List<String> addressesOf(String host, String port) throws IOException {
+        return DnsLookup.ofSystem().addressesOf(host).stream()
+                .map(ip -> (ip.indexOf(':') < 0 ? ip : "[" + ip + "]") + ":" + port)
                 .toList();
     }
 

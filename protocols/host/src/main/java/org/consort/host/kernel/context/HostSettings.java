@@ -45,7 +45,6 @@ public record HostSettings(
     public static final long MAX_WINDOW_BYTES = 1L << 28;
 
     private static final long MAX_BACKOFF_FACTOR = 30;
-    private static final long UNLISTED_FACTOR = 7;
     private static final long MILLI = 1_000_000L;
     private static final long KIB = 1L << 10;
     private static final long MIB = 1L << 20;
@@ -77,7 +76,6 @@ public record HostSettings(
             "found",
             "found.delay.ms",
             "found.quorum",
-            "unlisted.timeout.ms",
             "abstractions",
             "direct.inline",
             "workers");
@@ -106,8 +104,7 @@ public record HostSettings(
             long leaveNanos,
             long readNanos,
             long callbackStallNanos,
-            long replaceNanos,
-            long unlistedNanos) {
+            long replaceNanos) {
 
         /**
          * The longest time between two ticks of an idle member. Leases rely on a heartbeat in each quarter of the
@@ -166,16 +163,19 @@ public record HostSettings(
         prefixes.forEach(prefix -> known.add(prefix + ".*"));
         Settings settings = new Settings("group " + group.name(), own);
         SecuritySettings security = SecuritySettings.of(settings);
+        if (own.containsKey("unlisted.timeout.ms")) {
+            throw new IllegalArgumentException("group " + group.name()
+                    + ": 'unlisted.timeout.ms' was removed, because a partition could give a lock two holders and lose"
+                    + " acknowledged writes. Remove it, and choose a contract: consistent (a StatefulSet with a durable"
+                    + " group) or available (a Deployment with policy = last-survivor). See \"Deploy\" in"
+                    + " docs/guide/spring.md");
+        }
         settings.allow(known);
         View.Policy policy = settings.choice("policy", View.Policy.MAJORITY);
         List<String> members = staticMembers(settings, group, policy);
         Found found = settings.choice("found", Found.AUTO);
-        Timing timing = timing(settings);
-        if (timing.unlistedNanos() > 0) {
-            checkListing(group, policy);
-        }
         return new HostSettings(
-                timing,
+                timing(settings),
                 bounds(settings),
                 policy,
                 members,
@@ -282,38 +282,7 @@ public record HostSettings(
                 settings.number("leave.timeout.ms", 4_000, 10, 600_000) * MILLI,
                 settings.number("read.timeout.ms", 5_000, 10, 3_600_000) * MILLI,
                 settings.number("callback.stall.ms", 30_000, 100, 3_600_000) * MILLI,
-                settings.number("replace.limit.ms", 10_000, 0, 600_000) * MILLI,
-                unlistedMillis(settings, suspicion) * MILLI);
-    }
-
-    /**
-     * In the sixth of this time by which the others outwait a lease, holders have to give up their locks. A short pause
-     * may delay that.
-     */
-    private static long unlistedMillis(Settings settings, long suspicion) {
-        long unlisted = settings.number("unlisted.timeout.ms", 0, 0, 3_600_000);
-        if (unlisted > 0 && unlisted < UNLISTED_FACTOR * suspicion) {
-            throw new IllegalArgumentException(
-                    "'unlisted.timeout.ms' is too short for removed nodes to stop in time: set it to at least "
-                            + UNLISTED_FACTOR * suspicion + ", which is " + UNLISTED_FACTOR
-                            + " times suspicion.timeout.ms");
-        }
-        return unlisted;
-    }
-
-    private static void checkListing(GroupSettings group, View.Policy policy) {
-        String fault = "";
-        if (!SeedSources.looksUp(group.seeds())) {
-            fault = "needs seeds that are looked up (dns:HOST:PORT, file:/PATH)";
-        } else if (policy != View.Policy.MAJORITY) {
-            fault = "needs policy=majority";
-        } else if (SeedSources.usesDns(group.seeds())
-                && ModuleLayer.boot().findModule("jdk.naming.dns").isEmpty()) {
-            fault = "needs the module jdk.naming.dns, which this Java runtime lacks: add it with --add-modules";
-        }
-        if (!fault.isEmpty()) {
-            throw new IllegalArgumentException("group " + group.name() + ": 'unlisted.timeout.ms' " + fault);
-        }
+                settings.number("replace.limit.ms", 10_000, 0, 600_000) * MILLI);
     }
 
     /** A higher suspicion timeout implies long pauses, so the default grows with it. */

@@ -24,13 +24,6 @@ public final class SeedSources {
         return seeds.stream().anyMatch(seed -> SOURCE.matcher(seed).matches());
     }
 
-    /** Whether some of these seeds are looked up in DNS. */
-    static boolean usesDns(List<String> seeds) {
-        return seeds.stream()
-                .map(SOURCE::matcher)
-                .anyMatch(source -> source.matches() && source.group(2).equals("dns"));
-    }
-
     /** What is wrong with one of these seeds. */
     public static Optional<String> syntaxError(List<String> seeds) {
         for (String seed : seeds) {
@@ -41,6 +34,11 @@ public final class SeedSources {
             boolean dns = source.group(2).equals("dns");
             if (dns && !NAME.matcher(source.group(3)).matches()) {
                 return Optional.of("seed '" + seed + "' has no port: write dns:HOST:PORT");
+            }
+            if (dns && ModuleLayer.boot().findModule("jdk.naming.dns").isEmpty()) {
+                return Optional.of(
+                        "seed '" + seed
+                                + "' needs the module jdk.naming.dns, which this Java runtime lacks: add it with --add-modules");
             }
             if (!dns && !Path.of(source.group(3)).isAbsolute()) {
                 return Optional.of("seed '" + seed + "' is not an absolute path: write file:/PATH");

@@ -10,7 +10,6 @@ import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.runtime.DataDirectory;
 import org.consort.host.base.runtime.Environment;
 import org.consort.host.kernel.context.GroupStatus.ProtocolFailure;
-import org.consort.host.kernel.context.HostSettings;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.modules.GroupModules;
 import org.consort.host.kernel.modules.ProtocolStandIn;
@@ -60,8 +59,7 @@ public final class StackValidator {
         }
         try {
             context.guard().validate(found.get().factory(), found.get().settings(), view);
-            checkStorage(found.get().factory(), found.get().settings(), context.environment(), context.settings());
-            checkTransport(wanted.transport());
+            checkStorage(found.get().factory(), found.get().settings(), context.environment());
             if (isVoted
                     && present.isInMemory()
                     && found.get().factory().isDurable(found.get().settings())) {
@@ -82,27 +80,12 @@ public final class StackValidator {
      * Checks that a node can keep a log, if a protocol keeps one with these valid settings.
      *
      * @throws IllegalArgumentException if the log would be in a temporary directory, which many systems clear when they
-     *     boot, or if the node would give up other nodes that have logs
+     *     boot
      */
-    public static void checkStorage(
-            ProtocolFactory factory, Settings settings, Environment environment, HostSettings host) {
-        if (host.timing().unlistedNanos() > 0 && factory.isDurable(settings)) {
-            throw new IllegalArgumentException(
-                    "'unlisted.timeout.ms' is only for groups in memory, because a node that is not"
-                            + " listed may still have a log: remove the setting");
-        }
+    public static void checkStorage(ProtocolFactory factory, Settings settings, Environment environment) {
         if (!environment.keepsFiles() && factory.isDurable(settings)) {
             throw new IllegalArgumentException("a durable group needs a data directory, and this node has none:"
                     + " set NodeSettings.data or the system property consort.data");
-        }
-    }
-
-    /** Members can be found in the lookups only by their addresses on the transport that the seeds are for. */
-    private void checkTransport(String path) {
-        String ofSeeds = context.group().requestedSettings().transport();
-        if (context.settings().timing().unlistedNanos() > 0 && !path.isEmpty() && !path.equals(ofSeeds)) {
-            throw new IllegalArgumentException("with 'unlisted.timeout.ms', the group must stay on transport '"
-                    + ofSeeds + "': remove the setting first");
         }
     }
 

@@ -109,7 +109,7 @@ public final class Membership {
             return false;
         }
         try {
-            StackValidator.checkStorage(stack.factory(), stack.settings(), context.environment(), context.settings());
+            StackValidator.checkStorage(stack.factory(), stack.settings(), context.environment());
             return stack.factory().isDeterministic() || epochs.prepare(stack, state.view(), context.now());
         } catch (Exception | Error e) {
             String why = InstalledProtocol.describeFailure(stack.factory(), e);

@@ -149,7 +149,7 @@ public final class LinearizableReads implements MembershipListener {
     public void ask(long nowNanos) {
         take(nowNanos);
         Protocol protocol = epochs.protocolOrNull();
-        if (protocol == null || waiting.isEmpty() || state.excluded().isPresent() || state.isFenced(nowNanos)) {
+        if (protocol == null || waiting.isEmpty() || state.excluded().isPresent()) {
             return;
         }
         if (asked.size() + ordered.size()

@@ -75,8 +75,6 @@ public final class GroupState implements GroupSnapshot.Source {
     private Optional<String> excluded = Optional.empty();
     private long excludedNanos;
     private long blockedDueNanos;
-    private long fencedFromNanos = Long.MAX_VALUE;
-    private String fenced = "";
 
     /** @param updatingModel gives the name of a model whose bundle is being updated, if there is one */
     public GroupState(
@@ -495,28 +493,7 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Why the group can't continue now; empty if it can. */
     public String stalled() {
-        return stalled.isEmpty() ? fenced : stalled;
-    }
-
-    /**
-     * This member must submit and read nothing from this time on, because other nodes may continue without it.
-     *
-     * @param why empty unless that time has come
-     */
-    public void fence(long fromNanos, String why) {
-        fencedFromNanos = fromNanos;
-        if (!why.equals(fenced)) {
-            fenced = why;
-            context.statusChanged();
-        }
-    }
-
-    /**
-     * See {@link #fence}. It depends on the time, because a process that was paused handles frames before its next
-     * tick.
-     */
-    public boolean isFenced(long nowNanos) {
-        return nowNanos >= fencedFromNanos;
+        return stalled;
     }
 
     /** Like {@link #stalled}, but empty unless an operator could force the group to continue. */

@@ -58,12 +58,6 @@ public final class MissingMembers {
         return addresses.keySet().removeIf(known -> known.equals(id) || id.succeeds(known)) | earlier.remove(id.name());
     }
 
-    /** All of them have ended. */
-    public void clear() {
-        addresses.clear();
-        earlier.clear();
-    }
-
     /** A node was not admitted after all. Returns false if it was not missing. */
     public boolean forget(MemberId joiner) {
         return addresses.remove(joiner) != null;

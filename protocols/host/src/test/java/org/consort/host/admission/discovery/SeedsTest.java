@@ -7,15 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.consort.MemberId;
-import org.consort.host.admission.policy.Listing;
+import org.consort.View;
 import org.consort.host.admission.policy.Unheard;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.junit.jupiter.api.Test;
 
 class SeedsTest {
 
-    private final Seeds seeds = new Seeds(() -> List.of("127.0.0.1:7800"), new MemberId("a", 1), 0, new Listing(0));
+    private final Seeds seeds = new Seeds(() -> List.of("127.0.0.1:7800"), "a", 0, View.Policy.MAJORITY);
 
     /** Like localhost where the node listens at 127.0.0.1. */
     @Test
@@ -58,6 +57,25 @@ class SeedsTest {
 
         assertTrue(seeds.addCandidate("10.0.0.2:7800").isPresent());
         assertTrue(seeds.at("127.0.0.1:7800").isPresent());
+    }
+
+    /** A pod with a wrong secret must not found an empty group and become ready. */
+    @Test
+    void last_survivor_gives_up_a_silent_address_but_not_a_node_that_denies_access() {
+        assertEquals(Unheard.NOBODY, unheardUnderLastSurvivor(ConnectFailure.SILENT));
+        assertEquals(
+                new Unheard(Set.of("b"), Set.of(Unheard.Doubt.SILENT_SEED)),
+                unheardUnderLastSurvivor(ConnectFailure.DENIED));
+    }
+
+    private static Unheard unheardUnderLastSurvivor(ConnectFailure failure) {
+        Seeds lookedUp = new Seeds(() -> List.of("a:7800"), "a", 1, View.Policy.LAST_SURVIVOR);
+        lookedUp.configure(List.of("a:7800", "b:7800"), Map.of());
+        for (int round = 0; round < 10; round++) {
+            lookedUp.newRound();
+            lookedUp.refused("b:7800", failure, "");
+        }
+        return lookedUp.unheard(Set.of("b"), Set.of());
     }
 
     private boolean haveAllAnswered() {

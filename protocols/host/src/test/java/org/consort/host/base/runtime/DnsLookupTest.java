@@ -24,7 +24,7 @@ class DnsLookupTest {
     void it_follows_the_search_list_and_caches_nothing() throws Exception {
         try (DatagramSocket server = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
             new Thread(() -> serve(server)).start();
-            DnsLookup lookup = new DnsLookup("dns://127.0.0.1:" + server.getLocalPort(), OF_A_POD);
+            DnsLookup lookup = new DnsLookup("dns://127.0.0.1:" + server.getLocalPort(), OF_A_POD, List.of());
 
             assertEquals(List.of("10.0.0.1"), lookup.addressesOf("shop"));
             lastByte = 2;
@@ -36,11 +36,20 @@ class DnsLookupTest {
 
     @Test
     void a_name_with_enough_dots_is_tried_first() {
-        DnsLookup lookup = new DnsLookup("dns:", OF_A_POD);
+        DnsLookup lookup = new DnsLookup("dns:", OF_A_POD, List.of());
 
         assertEquals(List.of("a.b.other.local", "a.b.svc.local", "a.b"), lookup.namesToTry("a.b"));
         assertEquals("a.b.c", lookup.namesToTry("a.b.c").get(0));
         assertEquals(List.of("a."), lookup.namesToTry("a."));
+    }
+
+    @Test
+    void a_name_in_the_hosts_file_needs_no_name_server() throws Exception {
+        List<String> hosts = List.of("", "10.0.0.1 a shop", "# 10.0.0.2 shop", "10.0.0.3 mail # shop", "fd00::4\tSHOP");
+
+        assertEquals(
+                List.of("10.0.0.1", "fd00::4"),
+                new DnsLookup("dns://127.0.0.1:1", OF_A_POD, hosts).addressesOf("shop"));
     }
 
     /** Knows only shop.svc.local. See RFC 1035, section 4.1. */
