@@ -9,8 +9,10 @@ import org.consort.spi.Blocking;
 /**
  * How long a call may wait. For an interruptible call, an interrupt ends the wait as a timeout does, and the flag stays
  * set. So only public methods deal with {@link InterruptedException}; see {@link #orInterrupted}.
+ *
+ * @param isStandby whether a candidate waits for leadership, so that no call of the application is held up
  */
-record Deadline(long startNanos, long limitNanos, boolean isInterruptible) {
+record Deadline(long startNanos, long limitNanos, boolean isInterruptible, boolean isStandby) {
 
     /** How long a call without a timeout waits for the group. */
     private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -23,13 +25,19 @@ record Deadline(long startNanos, long limitNanos, boolean isInterruptible) {
     }
 
     static Deadline uninterruptible(long nanos) {
-        return new Deadline(System.nanoTime(), nanos, false);
+        return new Deadline(System.nanoTime(), nanos, false, false);
     }
 
     /** @throws InterruptedException if the thread is interrupted already */
     static Deadline interruptible(long nanos) throws InterruptedException {
         throwIfInterrupted();
-        return new Deadline(System.nanoTime(), Math.max(0, nanos), true);
+        return new Deadline(System.nanoTime(), Math.max(0, nanos), true, false);
+    }
+
+    /** Has no limit, and is interruptible. */
+    static Deadline forStandby() throws InterruptedException {
+        throwIfInterrupted();
+        return new Deadline(System.nanoTime(), Long.MAX_VALUE, true, true);
     }
 
     static Deadline interruptible(Duration timeout) throws InterruptedException {
@@ -52,7 +60,7 @@ record Deadline(long startNanos, long limitNanos, boolean isInterruptible) {
 
     /** A deadline that leaves time for a round trip, so that a short timeout still gets what is free. */
     Deadline withGrace() {
-        return new Deadline(startNanos, Math.max(limitNanos, GRACE_NANOS), isInterruptible);
+        return new Deadline(startNanos, Math.max(limitNanos, GRACE_NANOS), isInterruptible, isStandby);
     }
 
     boolean isInfinite() {

@@ -158,7 +158,7 @@ public final class LeaderElection {
                         LockRequest.exclusive(table.name(), key),
                         handle -> resign(handle, resigned));
                 try {
-                    Optional<Lease> lease = Lease.acquire(target, Deadline.interruptible(Long.MAX_VALUE));
+                    Optional<Lease> lease = Lease.acquire(target, Deadline.forStandby());
                     if (lease.isPresent()) {
                         lead(lease.get(), resigned);
                     }
@@ -265,7 +265,7 @@ public final class LeaderElection {
         public void close() {
             boolean isOwnThread = Thread.currentThread().equals(thread);
             withdraw();
-            Deadline never = new Deadline(System.nanoTime(), Long.MAX_VALUE, true);
+            Deadline never = new Deadline(System.nanoTime(), Long.MAX_VALUE, true, false);
             while (!isOwnThread && Threads.mayWait() && !never.await(ended, REPORT_NANOS) && !never.isOver()) {
                 LOG.warn("CONSORT-O106 election={} the leader's task has not ended yet; waiting for it", key);
             }

@@ -43,7 +43,6 @@ import org.slf4j.LoggerFactory;
 final class Session {
 
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
-    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int TICKS_PER_LEASE = 15;
@@ -63,7 +62,7 @@ final class Session {
     /** This node was a member at this time, or later. */
     private final AtomicLong confirmedNanos;
 
-    private final AtomicLong reportedNanos = new AtomicLong(System.nanoTime());
+    private final OutageWarnings outageWarnings = new OutageWarnings(System.nanoTime());
 
     private Session(Group group) {
         this.group = group;
@@ -187,7 +186,7 @@ final class Session {
 
     /** Waits for a future, and reports if the group is why that takes long. Returns false at the deadline. */
     boolean await(CompletableFuture<?> future, Deadline deadline) {
-        while (!deadline.await(future, REPORT_NANOS)) {
+        while (!deadline.await(future, OutageWarnings.CHECK_NANOS)) {
             reportIfUnavailable(deadline);
             if (deadline.isOver()) {
                 return false;
@@ -204,19 +203,15 @@ final class Session {
     }
 
     private void reportIfUnavailable(Deadline waiting) {
-        long now = System.nanoTime();
-        long last = reportedNanos.get();
-        if (waiting.elapsedNanos() >= REPORT_NANOS
-                && group.state() != Group.State.ACTIVE
-                && now - last >= REPORT_NANOS
-                && reportedNanos.compareAndSet(last, now)) {
-            LOG.warn(
-                    "CONSORT-O102 group={} a call has been waiting for {} s, and this node is {}: {}",
-                    group.name(),
-                    TimeUnit.NANOSECONDS.toSeconds(waiting.elapsedNanos()),
-                    group.state(),
-                    group.stateDetail());
-        }
+        Group.State state = group.state();
+        outageWarnings
+                .check(waiting, state, System.nanoTime())
+                .ifPresent(waited -> LOG.warn(
+                        "CONSORT-O102 group={} a call has been waiting for {} s, and this node is {}: {}",
+                        group.name(),
+                        waited.toSeconds(),
+                        state,
+                        group.stateDetail()));
     }
 
     /**

@@ -1,0 +1,49 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.consort.Group;
+import org.junit.jupiter.api.Test;
+
+class OutageWarningsTest {
+
+    /** The times in the warnings about a call that waits for 85 s, in a group that blocks after 60 s. */
+    private static List<Long> warnedSeconds(Deadline call) {
+        OutageWarnings warnings = new OutageWarnings(call.startNanos());
+        return IntStream.rangeClosed(1, 85)
+                .boxed()
+                .flatMap(second -> warnings
+                        .check(
+                                call,
+                                second <= 60 ? Group.State.ACTIVE : Group.State.BLOCKED,
+                                call.startNanos() + TimeUnit.SECONDS.toNanos(second))
+                        .stream())
+                .map(Duration::toSeconds)
+                .toList();
+    }
+
+    @Test
+    void the_wait_before_an_outage_does_not_count() {
+        assertEquals(List.of(10L, 20L), warnedSeconds(Deadline.uninterruptible(Long.MAX_VALUE)));
+    }
+
+    @Test
+    void a_standby_does_not_warn() throws InterruptedException {
+        assertEquals(List.of(), warnedSeconds(Deadline.forStandby().withGrace()));
+    }
+
+    @Test
+    void the_outage_before_a_call_does_not_count() {
+        Deadline call = Deadline.forRequest();
+        OutageWarnings warnings = new OutageWarnings(call.startNanos() - TimeUnit.MINUTES.toNanos(1));
+
+        assertEquals(
+                List.of(),
+                warnings.check(call, Group.State.BLOCKED, call.startNanos() + OutageWarnings.CHECK_NANOS).stream()
+                        .toList());
+    }
+}
