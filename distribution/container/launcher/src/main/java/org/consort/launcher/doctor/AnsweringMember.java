@@ -72,7 +72,7 @@ record AnsweringMember(MemberId id, String address) {
 
     /** Looks for a member with this node's name that is not a seed. */
     private Optional<Finding> findDuplicateName(CheckedNode node, CheckedNode.Group group) {
-        List<String> seeds = group.seeds();
+        List<String> seeds = group.addresses();
         try {
             if (new ApiClient(api())
                             .get("/v1/groups/" + group.name() + "/members")

@@ -1,12 +1,17 @@
 package org.consort.launcher.doctor;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.consort.host.admission.discovery.Discovery;
+import org.consort.host.base.runtime.JvmEnvironment;
+import org.consort.host.kernel.context.SeedSources;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.node.GroupConfiguration;
 import org.consort.spi.Settings;
@@ -30,8 +35,19 @@ record CheckedNode(
      * A group of its configuration.
      *
      * @param file the configuration's PID
+     * @param seeds as the node would look them up now
      */
-    record Group(String file, Map<String, String> settings) {
+    record Group(String file, Map<String, String> settings, Discovery.Found seeds) {
+        static Group of(String file, Map<String, String> settings) {
+            List<String> seeds = configuredSeeds(settings);
+            // The check of the settings reports invalid seeds.
+            List<String> valid = SeedSources.syntaxError(seeds).isEmpty() ? seeds : List.of();
+            return new Group(
+                    file,
+                    settings,
+                    Discovery.find(valid, List.of(), JvmEnvironment::resolve));
+        }
+
         String name() {
             return settings.getOrDefault("name", "");
         }
@@ -45,7 +61,21 @@ record CheckedNode(
             return settings.getOrDefault("transport", "tcp");
         }
 
-        List<String> seeds() {
+        /** Whether the first seed founds the group. If seeds are looked up, their order means nothing. */
+        boolean hasFixedSeeds() {
+            return !SeedSources.looksUp(configuredSeeds(settings));
+        }
+
+        /** The addresses of the seeds, without those on other transports. */
+        List<String> addresses() {
+            return seeds.addresses().stream()
+                    .filter(seed -> !seed.contains("@") || seed.startsWith(transport() + "@"))
+                    .map(seed -> seed.substring(seed.indexOf('@') + 1))
+                    .distinct()
+                    .toList();
+        }
+
+        private static List<String> configuredSeeds(Map<String, String> settings) {
             return Settings.items(settings.getOrDefault("seeds", ""));
         }
     }
@@ -74,6 +104,28 @@ record CheckedNode(
         String address() {
             String advertised = settings.getOrDefault("advertised", host());
             return advertised.matches(".*[^:]:\\d+") ? advertised : advertised + ":" + number();
+        }
+
+        /** Whether an address leads to this port, however it is written. May ask a name server. */
+        boolean isAt(String address) {
+            return address.equals(address()) || isSame(address, address()) || isSame(address, host() + ":" + number());
+        }
+
+        private static boolean isSame(String address, String own) {
+            int colon = address.lastIndexOf(':');
+            if (colon <= 0 || !own.endsWith(address.substring(colon))) {
+                return false;
+            }
+            try {
+                InetAddress dialed = InetAddress.getByName(address.substring(0, colon));
+                InetAddress listening = InetAddress.getByName(own.substring(0, own.lastIndexOf(':')));
+                return listening.isAnyLocalAddress()
+                        ? dialed.isLoopbackAddress() || NetworkInterface.getByInetAddress(dialed) != null
+                        : dialed.equals(listening);
+            } catch (IOException e) {
+                // The probe of that address reports the unknown name.
+                return false;
+            }
         }
     }
 
@@ -105,7 +157,7 @@ record CheckedNode(
                     "security.secrets",
                     (name, value) ->
                             value.isEmpty() ? value : home.resolve(value).toString());
-            groups.add(new Group(file, settings));
+            groups.add(Group.of(file, settings));
         }
         Map<String, Port> transports = new TreeMap<>();
         for (String file : etc.startingWith("org.consort.transport.")) {

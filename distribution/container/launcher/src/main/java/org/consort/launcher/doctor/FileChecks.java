@@ -180,11 +180,8 @@ final class FileChecks {
     private void loopback() {
         for (CheckedNode.Group group : node.groups()) {
             CheckedNode.Port port = node.transports().get(group.transport());
-            List<String> far = group.seeds().stream()
-                    .filter(seed -> !seed.startsWith("file:"))
-                    .map(seed -> seed.replaceFirst("^(dns:|[^@]*@)", ""))
-                    .filter(seed -> !isLoopback(seed))
-                    .toList();
+            List<String> far =
+                    group.addresses().stream().filter(seed -> !isLoopback(seed)).toList();
             if (port != null && isLoopback(port.host()) && !far.isEmpty()) {
                 found.add(
                         new Finding(
@@ -199,7 +196,7 @@ final class FileChecks {
     static boolean isLoopback(String host) {
         return host.startsWith("127.")
                 || host.startsWith("localhost")
-                || host.startsWith("[::1]")
+                || host.matches("\\[[0:]+:1].*")
                 || host.equals("::1");
     }
 

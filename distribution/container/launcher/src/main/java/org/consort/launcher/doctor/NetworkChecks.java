@@ -5,8 +5,6 @@ import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,7 +14,6 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import org.consort.MemberId;
-import org.consort.launcher.client.TextFile;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.TransportFactory;
 
@@ -99,13 +96,16 @@ final class NetworkChecks {
     }
 
     private void probe(CheckedNode.Group group, CheckedNode.Port port) throws IOException, InterruptedException {
-        Set<String> seeds = addresses(group);
-        Set<String> others = new LinkedHashSet<>(seeds);
+        group.seeds()
+                .missing()
+                .forEach((source, why) -> found.add(new Finding(
+                        "the seed " + source + " has no addresses: " + why,
+                        "make that name or file available, or correct 'seeds' in etc/" + group.file() + ".cfg")));
+        Set<String> others = new LinkedHashSet<>(group.addresses());
+        others.removeIf(port::isAt);
         if (taken.contains(port.address())) {
             // Another node may have this node's port.
             others.add(port.address());
-        } else {
-            others.remove(port.address());
         }
         Optional<TransportFactory> factory = factory(port.type());
         if (factory.isEmpty()) {
@@ -125,15 +125,16 @@ final class NetworkChecks {
             return;
         }
         replies.forEach((address, reply) -> evaluate(group, address, reply));
-        compareSeeds(group, port, seeds, replies);
+        compareSeeds(group, port, replies);
     }
 
-    private void compareSeeds(
-            CheckedNode.Group group, CheckedNode.Port port, Set<String> seeds, Map<String, SeedProbe.Reply> replies) {
+    private void compareSeeds(CheckedNode.Group group, CheckedNode.Port port, Map<String, SeedProbe.Reply> replies) {
+        List<String> seeds = group.addresses();
         boolean alone =
                 replies.values().stream().allMatch(reply -> reply.refusal().equals(Optional.of(ConnectFailure.NOBODY)));
-        boolean first = seeds.isEmpty() || seeds.iterator().next().equals(port.address());
+        boolean first = seeds.isEmpty() || port.isAt(seeds.get(0));
         if (!node.runs()
+                && group.hasFixedSeeds()
                 && alone
                 && !first
                 && !node.hasLog(group)
@@ -141,30 +142,10 @@ final class NetworkChecks {
             found.add(new Finding(
                     "no other node of group '" + group.name()
                             + "' is running, and this node would wait for one: only the node at the first seed, "
-                            + seeds.iterator().next() + ", founds the group",
+                            + seeds.get(0) + ", founds the group",
                     "start that node first, or correct 'seeds' in etc/" + group.file()
                             + ".cfg if there is no such node"));
         }
-    }
-
-    /** The addresses to probe, resolved as the node would do it. Seeds on other transports are left out. */
-    private static Set<String> addresses(CheckedNode.Group group) throws IOException {
-        Set<String> all = new LinkedHashSet<>();
-        for (String seed : group.seeds()) {
-            if (seed.startsWith("file:")) {
-                Path file = Path.of(seed.substring("file:".length()));
-                if (Files.isReadable(file)) {
-                    TextFile.read(file)
-                            .lines()
-                            .map(line -> line.replaceFirst("#.*", "").trim())
-                            .filter(line -> !line.isEmpty())
-                            .forEach(all::add);
-                }
-            } else if (!seed.contains("@") || seed.startsWith(group.transport() + "@")) {
-                all.add(seed.replaceFirst("^(dns:|[^@]*@)", ""));
-            }
-        }
-        return all;
     }
 
     private void evaluate(CheckedNode.Group group, String address, SeedProbe.Reply reply) {

@@ -58,7 +58,7 @@ class DoctorTest {
         Transport transport = tcp.open(new Settings("transport tcp", Map.of("port", "0")));
         open.add(transport);
         SeedProbe.Protected request =
-                SeedProbe.request(new CheckedNode.Group("", group), new MemberId(name, startedMillis << 16));
+                SeedProbe.request(CheckedNode.Group.of("", group), new MemberId(name, startedMillis << 16));
         request.protection().apply(transport).open(request.channel(), new RecordingHandler(Await.real(20_000)));
         return transport.address();
     }
@@ -121,6 +121,38 @@ class DoctorTest {
         node(freeAddress(), member("d", System.currentTimeMillis(), "main"));
 
         assertFinds("another node named 'd'", "org.consort.node.cfg");
+    }
+
+    @Test
+    void a_running_node_is_not_taken_for_another_node_however_its_seed_is_written() throws Exception {
+        String own = member("d", System.currentTimeMillis(), "main");
+        String named = own.replace("127.0.0.1", "localhost");
+        Path file = Files.writeString(home.resolve("seeds"), "\ufefftcp@" + own + " # this node\n");
+        for (String seed : List.of("dns:" + named, "tcp@dns:" + named, named, "file:" + file)) {
+            node(own, seed);
+
+            assertEquals(
+                    List.of(), Doctor.findings(CheckedNode.of(home, Optional.of(ProcessHandle.current())), met), seed);
+        }
+    }
+
+    @Test
+    void seeds_are_looked_up_as_the_node_does() throws Exception {
+        String a = member("a", System.currentTimeMillis(), "main");
+        node(freeAddress());
+        String seeds = "seeds = tcp@dns:" + a.replace("127.0.0.1", "localhost") + ", file:" + home.resolve("none");
+        write("org.consort.group-main", "name = main", seeds, "found.quorum = 2");
+
+        assertFinds("none has no addresses: there is no such file");
+        assertTrue(met.contains("a at " + a + " answers for group 'main'"), met::toString);
+    }
+
+    @Test
+    void a_node_does_not_wait_for_the_first_of_the_seeds_that_are_looked_up() throws Exception {
+        node(freeAddress());
+        write("org.consort.group-main", "name = main", "seeds = dns:" + freeAddress(), "found.quorum = 1");
+
+        assertEquals("", findings());
     }
 
     @Test

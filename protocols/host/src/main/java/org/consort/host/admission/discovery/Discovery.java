@@ -24,7 +24,12 @@ public final class Discovery {
     private static final int FILE_LIMIT_BYTES = 64 << 10;
 
     /** What the sources returned: addresses, and for each source without any, the reason. */
-    private record Found(List<String> addresses, Map<String, String> missing) {}
+    public record Found(List<String> addresses, Map<String, String> missing) {}
+
+    /** Resolves a host name to addresses with this port. */
+    public interface Resolver {
+        List<String> addressesOf(String host, String port) throws IOException;
+    }
 
     private final MemberContext context;
     private List<String> seeds;
@@ -84,7 +89,7 @@ public final class Discovery {
         List<String> before = found.map(Found::addresses).orElse(List.of());
         context.executors().workers().execute(() -> {
             try {
-                Found now = find(sources, before);
+                Found now = find(sources, before, context.environment()::addressesOf);
                 context.execute(() -> found = Optional.of(now));
             } finally {
                 looking = false;
@@ -92,8 +97,8 @@ public final class Discovery {
         });
     }
 
-    /** Worker thread. */
-    private Found find(List<String> sources, List<String> before) {
+    /** Looks up valid seeds, and blocks meanwhile. If a source fails, keeps the addresses that were found before. */
+    public static Found find(List<String> sources, List<String> before, Resolver resolver) {
         List<String> addresses = new ArrayList<>();
         Map<String, String> missing = new LinkedHashMap<>();
         for (String seed : sources) {
@@ -104,7 +109,7 @@ public final class Discovery {
             }
             try {
                 List<String> given =
-                        source.group(2).equals("dns") ? resolve(source.group(3)) : readFile(source.group(3));
+                        source.group(2).equals("dns") ? resolve(source.group(3), resolver) : readFile(source.group(3));
                 given.forEach(address -> addresses.add(source.group(1) + address));
             } catch (IOException e) {
                 missing.put(seed, reason(e));
@@ -116,9 +121,9 @@ public final class Discovery {
         return new Found(addresses.stream().distinct().toList(), missing);
     }
 
-    private List<String> resolve(String nameAndPort) throws IOException {
+    private static List<String> resolve(String nameAndPort, Resolver resolver) throws IOException {
         int colon = nameAndPort.lastIndexOf(':');
-        return context.environment().addressesOf(nameAndPort.substring(0, colon), nameAndPort.substring(colon + 1));
+        return resolver.addressesOf(nameAndPort.substring(0, colon), nameAndPort.substring(colon + 1));
     }
 
     private static List<String> readFile(String path) throws IOException {

@@ -190,6 +190,11 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     @Override
     public List<String> addressesOf(String host, String port) throws IOException {
+        return resolve(host, port);
+    }
+
+    /** Implements {@link #addressesOf}, also for tools that run no node. */
+    public static List<String> resolve(String host, String port) throws IOException {
         return DnsLookup.ofSystem().addressesOf(host).stream()
                 .map(ip -> (ip.indexOf(':') < 0 ? ip : "[" + ip + "]") + ":" + port)
                 .toList();
