@@ -186,6 +186,19 @@ class DeploymentTest {
         }
     }
 
+    /** The runbooks say {@code kubectl exec POD -- consort ...}. */
+    @Test
+    void the_image_has_the_command_on_its_path() throws Exception {
+        Matcher path = Pattern.compile("(?m)^ENV (PATH=.*)$").matcher(shipped("container/Containerfile"));
+        assertTrue(path.find());
+        String distribution = ConsortScript.distribution().toAbsolutePath().toString();
+
+        Program.of("sh", "-c", path.group(1).replace(INSTALLED, distribution) + "; command -v sh && command -v consort")
+                .run()
+                .expect(0)
+                .prints(distribution + "/bin/consort");
+    }
+
     /** Any other mode kills the helper that reports a crash, or makes a restart wait for it. */
     @Test
     void systemd_signals_only_the_node_and_restarts_it_after_a_crash() throws Exception {
