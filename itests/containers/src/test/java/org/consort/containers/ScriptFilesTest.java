@@ -118,6 +118,35 @@ class ScriptFilesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"", "mv dist old; ln -s old dist"})
+    void an_upgrade_by_root_keeps_the_owner_and_is_readable_whatever_the_umask(String layout) throws Exception {
+        assertTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
+        shell("chmod -R a+rX dist; chown -R 65534:65534 dist; " + layout).expect(0);
+
+        shell("""
+                umask 077
+                cp -R dist/. next
+                mkdir next/added
+                chown -R 4321 next
+                tar -czf next.tar.gz next
+                consort upgrade next.tar.gz
+                test -d dist/added -a ! -e old/added
+                """).expect(0);
+
+        assertEquals(
+                "",
+                shell("find dist/ ! -user 65534 -o ! -perm -444 -o -perm -100 ! -perm -111")
+                        .output());
+    }
+
+    @Test
+    void an_upgrade_does_not_switch_the_link_to_a_distribution_that_is_a_home() throws Exception {
+        shell("cp -R dist next; mv dist old; ln -s old dist; mkdir dist/data; consort upgrade next; readlink dist")
+                .expect(0)
+                .prints("\nold\n");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"LANG=xx_XX.UTF-8", "LC_CTYPE=UTF-8", "LANG=C.UTF-8 LC_TIME=xx_XX.UTF-8"})
     void letters_beyond_ascii_survive_a_locale_that_is_not_installed(String locale) throws Exception {
         Files.writeString(folder.resolve("word"), "Köln");

@@ -29,10 +29,12 @@ class UpgradeTest {
     private Path folder;
 
     private Path installed = Path.of("");
+    private Path home = Path.of("");
 
     @BeforeEach
     void install() throws Exception {
         installed = copy("consort");
+        home = installed;
         int port = TestHome.freePort();
         Path etc = installed.resolve("etc");
         Files.writeString(etc.resolve("org.consort.transport.tcp-main.cfg"), "port = " + port + "\n");
@@ -62,7 +64,10 @@ class UpgradeTest {
     }
 
     private Result consort(String... words) throws IOException, InterruptedException {
-        return shell(installed.resolve("bin/consort"), words);
+        return Program.of(installed.resolve("bin/consort"), words)
+                .env("CONSORT_HOME", home)
+                .in(folder)
+                .run();
     }
 
     /** This distribution with the next version number. */
@@ -89,8 +94,8 @@ class UpgradeTest {
         consort("status").expect(0);
         consort("db", "get", "t", "x").expect(0).prints("kept");
         consort("shell", "lb consort-host").expect(0).prints(version);
-        assertTrue(Files.readString(installed.resolve("etc/org.consort.group-main.cfg"))
-                .contains("durable"));
+        assertTrue(
+                Files.readString(home.resolve("etc/org.consort.group-main.cfg")).contains("durable"));
     }
 
     @Test
@@ -145,25 +150,63 @@ class UpgradeTest {
         shell("ps", "-ww", "-o", "args", "-p", pid()).prints("-Xms32m -Xmx321m");
     }
 
+    /** The second half moves the home out of the distribution, and puts a link in the distribution's place. */
     @Test
-    void a_supervised_node_is_left_to_its_supervisor() throws Exception {
+    void a_supervised_node_is_upgraded_only_by_switching_a_link() throws Exception {
+        Path next = next();
         consort("stop").expect(0);
         try (var unused = Program.of(installed.resolve("bin/consort"), "run").start()) {
-            Await.until("it runs", () -> consort("status").code() == 0, () -> "see the container's log");
+            consort("status", "--wait", "60").expect(0);
+            consort("upgrade", next.toString()).expect(1).prints("Stop the service");
+            consort("stop").expect(0);
+        }
+
+        shell("sh", "-ec", "mv consort home; ln -s " + copy("old").getFileName() + " consort")
+                .expect(0);
+        home = folder.resolve("home");
+        try (var unused = Program.of(installed.resolve("bin/consort"), "run", "--home", home)
+                .start()) {
+            consort("status", "--wait", "60").expect(0);
             String before = pid();
 
-            consort("upgrade", next().toString()).expect(0).prints("service manager");
+            // Without --home, the command finds the node by its process.
+            shell(installed.resolve("bin/consort"), "upgrade", next)
+                    .expect(0)
+                    .prints(home + " still runs the old version. Restart it now with its service manager");
 
             assertEquals(before, pid());
-            assertServes(VERSION.replace('-', '.'));
+            assertFalse(bundles(folder.resolve("old")).toString().contains("99.0.0"));
             consort("stop").expect(0);
         }
         consort("start", "--wait", "60").expect(0);
         assertServes("99.0.0");
     }
 
+    @Test
+    void root_checks_the_node_of_another_user_with_or_without_its_home() throws Exception {
+        assertTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
+        consort("stop").expect(0);
+        home = Files.createDirectory(folder.resolve("home"));
+        shell("cp", "-R", installed.resolve("etc"), home).expect(0);
+        Files.writeString(home.resolve("etc/org.consort.group-main.cfg"), "name = main\n");
+        consort("start", "--wait", "60").expect(0);
+        consort("db", "create", "t").expect(0);
+        shell("chown", "65534", home).expect(0);
+
+        consort("upgrade", "none").expect(1).prints("only copy");
+        shell(installed.resolve("bin/consort"), "upgrade", "none").expect(1).prints("only copy");
+    }
+
+    @Test
+    void a_slow_start_is_not_taken_for_a_broken_version() throws Exception {
+        consort("upgrade", next().toString(), "--wait", "1ms").expect(2).prints("keeps running the new version");
+
+        consort("status", "--wait", "60").expect(0);
+        assertServes("99.0.0");
+    }
+
     private String pid() throws IOException {
-        return Files.readString(installed.resolve("run/consort.pid")).strip();
+        return Files.readString(home.resolve("run/consort.pid")).strip();
     }
 
     @Test
@@ -175,6 +218,17 @@ class UpgradeTest {
         consort("upgrade", next.toString()).expect(1).prints("cannot install").prints("restoring the old version");
 
         // OSGi writes 0.1.0-SNAPSHOT as 0.1.0.SNAPSHOT.
+        assertServes(VERSION.replace('-', '.'));
+    }
+
+    @Test
+    @Tag("soak")
+    void a_version_without_the_groups_protocol_is_replaced_by_the_old_one() throws Exception {
+        Path next = next();
+        Files.delete(next.resolve("bundles/3/consort-quorum-99.0.0.jar"));
+
+        consort("upgrade", next.toString(), "--wait", "30").expect(1).prints("restoring the old version");
+
         assertServes(VERSION.replace('-', '.'));
     }
 

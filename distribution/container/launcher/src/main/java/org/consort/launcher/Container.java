@@ -153,6 +153,8 @@ public final class Container {
     }
 
     private void writePid() throws IOException {
+        // Clients would take the socket of a killed container for that of this process.
+        Files.deleteIfExists(home.socket());
         Files.writeString(home.pidFile(), ProcessHandle.current().pid() + System.lineSeparator());
     }
 

@@ -28,7 +28,7 @@ final class Help {
 
         status [--wait DURATION] [--local] [--json] [--watch] [--home DIR]
         Show the groups and any problems. Exit code 0: healthy, 1: not running, 2: unhealthy
-        --wait waits for the node to become healthy. --local ignores missing voters.
+        --wait waits for the node to start and become healthy. --local ignores missing voters.
 
         shell [COMMAND] [--home DIR]
         Open the container's shell, or run one command in it
@@ -36,7 +36,9 @@ final class Help {
         upgrade ARCHIVE [--wait DURATION] [--force] [--home DIR]
         Replace this distribution by an archive or a folder, and restart the container
         Your data and your files in etc and deploy are kept. --force upgrades even if no other node has the group's state.
-        A container that was started with 'run' keeps running: restart it with its service manager.
+        If the distribution is a symbolic link, the new version goes next to the old one, and the link is switched.
+        A container that was started with 'run' needs such a link. It keeps running: restart it with its service manager.
+        Exit code 1: nothing has changed, 2: the new version is installed, but has not started within --wait (300s).
 
         backup FILE [--group GROUP] [--home DIR]
         Save the state of a running group in a new file

@@ -154,6 +154,10 @@ record Lifecycle(Path base, Path home) {
 
     int status(CommandLine line) throws IOException {
         boolean json = line.has("--json");
+        long began = System.nanoTime();
+        // A service manager returns before the container has written its process ID.
+        ContainerProcess.await(line.startupWait(0), this::isStartDecided);
+        Duration rest = line.startupWait(0).minusNanos(System.nanoTime() - began);
         if (ContainerProcess.in(home).isEmpty()) {
             System.out.println(
                     json
@@ -165,7 +169,17 @@ record Lifecycle(Path base, Path home) {
         String options = (json ? "--json" : "") + (line.has("--local") ? " --local" : "");
         return line.has("--watch")
                 ? socket().shell("status " + options + " --watch")
-                : socket().status(options, line.startupWait(0), System.out);
+                : socket().status(options, rest.isNegative() ? Duration.ZERO : rest, System.out);
+    }
+
+    /** Whether the container accepts commands, or this user can't find that out. */
+    private boolean isStartDecided() {
+        try {
+            return ContainerProcess.in(home).isPresent() && Files.exists(new AdminSocket(home).file());
+        } catch (IOException e) {
+            // The caller's next look at the container reports the same error.
+            return true;
+        }
     }
 
     AdminSocket socket() throws IOException {

@@ -94,7 +94,6 @@ public final class Main {
                     container.stop(false);
                 }
             }
-            case "upgrade" -> new UpgradeCommand(BASE, home, line).run();
             case "example" -> ExampleRun.run(operands);
             case "prepare" -> Lifecycle.archiveClasses(BASE);
             case "completion" -> Help.completion(operands).forEach(System.out::println);
@@ -103,6 +102,7 @@ public final class Main {
             default -> {
                 return switch (verb) {
                     case "start" -> container.start(line.startupWait(30));
+                    case "upgrade" -> new UpgradeCommand(BASE, home, line).run();
                     case "status" -> container.status(line);
                     case "backup", "restore", "log" -> BackupCommands.run(verb, line, home);
                     case "doctor" -> Doctor.run(home.normalize());

@@ -6,175 +6,210 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.consort.commands.CommandException;
 import org.consort.commands.CommandLine;
 import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ContainerProcess;
-import org.consort.launcher.client.HomeFolders;
 import org.consort.launcher.client.TrustedPaths;
 
 /**
- * Implements {@code consort upgrade}. It moves the jars of this process, which can then use only those that it has
- * opened before.
+ * Implements {@code consort upgrade}: checks the containers of the distribution, installs the new version, and restarts
+ * the container of the home unless a service manager runs it.
  */
 record UpgradeCommand(Path base, Path home, CommandLine line) {
 
-    private static final Set<String> KEPT = Set.of("etc", "deploy", "data", "log", "run", "cache", "secrets");
+    private static final int WAIT_SECONDS = 300;
 
-    /** Anything else may be the operator's, such as a key store. */
-    private static final Set<String> REPLACED =
-            Set.of("bin", "bundles", "lib", "webconsole", "demo", "deployment", "docs", "CHANGELOG.md", "LICENSE");
+    /** A node that was unhealthy before the upgrade may never become healthy, however long this command waits. */
+    private static final int UNHEALTHY_WAIT_SECONDS = 30;
 
-    void run() throws IOException, InterruptedException {
-        Path work = base.resolve(".upgrade");
-        Path old = work.resolve("old");
-        Duration wait = line.startupWait(30);
+    /**
+     * A container reports this only when all its bundles have started, and then waits for someone to add the module.
+     */
+    private static final Pattern MISSING_MODULE = Pattern.compile("(?m)^problem: .* waits for the .*; this node has ");
+
+    /** How a start has ended. */
+    private enum Start {
+        HEALTHY,
+        /** The container has a problem that needs an operator. */
+        UNHEALTHY,
+        /** The time is over, which says nothing about the version. */
+        UNFINISHED,
+        /** The container has exited, or the command that starts it has failed. */
+        FAILED
+    }
+
+    /** Returns the exit code. */
+    int run() throws IOException, InterruptedException {
         if (line.operands(1).isEmpty()) {
             throw new IllegalArgumentException("ARCHIVE is missing");
-        } else if (!Files.isWritable(base.resolve("lib"))) {
-            throw new IOException("cannot write to " + base + ": upgrade as the user who installed it");
-        } else if (!HomeFolders.list(old).isEmpty()) {
-            throw new IOException("an earlier upgrade did not finish, and " + old
-                    + " contains the previous version: move its files back if you need them, then delete " + work);
         }
-        HomeFolders.delete(work);
-        try {
-            Path next = Files.createDirectories(work.resolve("new"));
-            unpack(Path.of(line.operands(1).get(0)).toAbsolutePath(), next);
-            replace(next, Files.createDirectory(old), wait);
-            HomeFolders.delete(old);
-        } finally {
-            if (HomeFolders.list(old).isEmpty()) {
-                HomeFolders.delete(work);
+        Optional<ProcessHandle> restarted =
+                ContainerProcess.in(home).filter(node -> !ContainerProcess.isSupervised(node));
+        boolean wasHealthy = restarted.isPresent() && checkRestart(home);
+        List<Path> others = otherHomes(restarted);
+        Optional<Path> link = link(others);
+        for (Path other : others) {
+            checkRestart(other);
+            checkServiceManager(other, link);
+        }
+        if (restarted.isPresent()) {
+            new TrustedPaths(base).checkHome(home, "--home");
+        }
+        Duration wait = line.startupWait(wasHealthy ? WAIT_SECONDS : UNHEALTHY_WAIT_SECONDS);
+        try (Installation installation = new Installation(base, link)) {
+            installation.unpack(Path.of(line.operands(1).get(0)).toAbsolutePath());
+            boolean isFinished = install(installation, restarted, wasHealthy, wait);
+            installation.commit();
+            report(link, others);
+            if (!isFinished) {
+                System.err.println("consort: the container in " + home + " is not healthy after " + wait.toSeconds()
+                        + " s, and keeps running the new version. Follow it with 'consort status --watch' before you"
+                        + " upgrade the next node. To go back, upgrade to the old version");
             }
+            return isFinished ? 0 : CommandException.ERROR;
         }
     }
 
-    private static void unpack(Path source, Path to) throws IOException, InterruptedException {
-        if (Files.isDirectory(source)) {
-            execute("cannot copy " + source, "cp", "-R", source + "/.", to);
-        } else {
-            execute("cannot unpack " + source, "tar", "-xf", source, "-C", to, "--strip-components", 1);
+    /** The homes of the running containers that this command does not restart. */
+    private List<Path> otherHomes(Optional<ProcessHandle> restarted) throws IOException {
+        List<Path> candidates = new ArrayList<>(List.of(home));
+        candidates.addAll(ContainerProcess.homesOf(base));
+        List<ProcessHandle> known = new ArrayList<>(restarted.stream().toList());
+        List<Path> homes = new ArrayList<>();
+        for (Path candidate : candidates) {
+            ContainerProcess.in(candidate).filter(node -> !known.contains(node)).ifPresent(node -> {
+                known.add(node);
+                homes.add(candidate);
+            });
         }
-        execute("cannot make " + to + " writable", "chmod", "-R", "u+w", to);
-        if (!Files.isReadable(to.resolve("lib/consort-launcher.jar")) || !Files.isDirectory(to.resolve("bundles"))) {
-            throw new IOException(source + " does not contain a Consort distribution");
-        }
+        return homes;
     }
 
-    private void replace(Path next, Path old, Duration wait) throws IOException, InterruptedException {
-        Optional<ProcessHandle> running = ContainerProcess.in(home);
-        boolean isSupervised = running.filter(ContainerProcess::isSupervised).isPresent();
-        boolean restarts = running.isPresent() && !isSupervised;
-        boolean wasHealthy = running.isPresent() && checkRestart();
-        Optional<String> options = running.flatMap(ContainerProcess::environmentOptions);
-        if (restarts) {
-            new Lifecycle(base, home).stop(line.has("--force"));
-        }
-        Deque<List<Path>> moves = new ArrayDeque<>();
-        try {
-            moveFiles(next, old, moves);
-            int code = restarts ? start(wait, options) : 0;
-            // What was wrong before is not the new version's fault.
-            if (code != 0
-                    && (wasHealthy
-                            || code != CommandException.ERROR
-                            || ContainerProcess.in(home).isEmpty())) {
-                throw new IOException("the new version does not work");
-            }
-        } catch (IOException e) {
-            System.err.println("consort: " + e.getMessage() + "; restoring the old version from " + old);
-            if (restarts) {
-                new Lifecycle(base, home).stop(true);
-            }
-            for (List<Path> move : moves) {
-                move(move.get(1), move.get(0));
-            }
-            if (restarts) {
-                start(wait, options);
-            }
-            throw new IOException("the upgrade failed, and the old version was restored", e);
-        }
-        System.out.println("upgraded " + base + (restarts ? " and restarted " + home : "")
-                + ". Restart other containers that use it");
-        if (isSupervised) {
-            System.out.println("The container in " + home + " was started with 'consort run', and still runs the old"
-                    + " version. Restart it now with its service manager");
-        }
-    }
-
-    private void moveFiles(Path next, Path old, Deque<List<Path>> moves) throws IOException, InterruptedException {
-        for (Path part : HomeFolders.list(next)) {
-            String name = part.getFileName().toString();
-            Path installed = base.resolve(name);
-            if (REPLACED.contains(name) && Files.exists(installed)) {
-                moves.push(move(installed, old.resolve(name)));
-            }
-            if (!KEPT.contains(name) && !name.startsWith(".") && !Files.exists(installed)) {
-                moves.push(move(part, installed));
+    /** The link to switch. A distribution that contains a home has to stay where it is. */
+    private Optional<Path> link(List<Path> others) throws IOException {
+        List<Path> homes = new ArrayList<>(List.of(base, home));
+        homes.addAll(others);
+        for (Path each : homes) {
+            if (Files.exists(each.resolve("data")) && each.toRealPath().startsWith(base)) {
+                return Optional.empty();
             }
         }
+        return Optional.ofNullable(System.getProperty("consort.installed"))
+                .map(Path::of)
+                .filter(Files::isSymbolicLink);
     }
 
     /** Throws if a restart would lose a group's state. Returns whether the container is healthy. */
-    private boolean checkRestart() throws IOException {
-        new TrustedPaths(base).checkHome(home, "--home");
+    private boolean checkRestart(Path checked) throws IOException {
         ByteArrayOutputStream status = new ByteArrayOutputStream();
         boolean isHealthy = false;
         try {
-            isHealthy = new AdminSocket(home).status("--json", Duration.ZERO, status) == 0;
+            isHealthy = new AdminSocket(checked).status("--json --local", Duration.ZERO, status) == 0;
         } catch (IOException | CommandException e) {
             System.err.println("consort: " + e.getMessage());
         }
         if (!line.has("--force") && status.toString(StandardCharsets.UTF_8).contains("\"lastCopy\":true")) {
-            throw new IOException(
-                    "this node has the only copy of its group's state, in memory: start another member first, or use --force and lose the state");
+            throw new IOException("the node in " + checked + " has the only copy of its group's state, in memory:"
+                    + " start another member first, or use --force and lose the state");
         }
         return isHealthy;
     }
 
-    /** Uses the version that is installed now. */
-    private int start(Duration wait, Optional<String> options) throws IOException, InterruptedException {
+    /** The container would load classes and start processes of the new version until it is restarted. */
+    private void checkServiceManager(Path checked, Optional<Path> link) throws IOException {
+        if (link.isEmpty()
+                && ContainerProcess.in(checked)
+                        .filter(ContainerProcess::isSupervised)
+                        .isPresent()) {
+            throw new IOException("a service manager runs the container in " + checked + ", so the files in " + base
+                    + " can't be replaced now. Stop the service, upgrade, and start it again. To upgrade while it runs,"
+                    + " keep the home outside the distribution, and run the service and this command through a symbolic"
+                    + " link to the distribution: see docs/operations/upgrades.md");
+        }
+    }
+
+    /**
+     * Returns false if a container that was healthy is still starting. Restores the old version if the new one fails.
+     */
+    private boolean install(
+            Installation installation, Optional<ProcessHandle> restarted, boolean wasHealthy, Duration wait)
+            throws IOException, InterruptedException {
+        Optional<String> options = restarted.flatMap(ContainerProcess::environmentOptions);
+        if (restarted.isPresent()) {
+            new Lifecycle(base, home).stop(line.has("--force"));
+        }
+        try {
+            Path installed = installation.install();
+            Start start = restarted.isPresent() ? start(installed, wait, options) : Start.HEALTHY;
+            // What was wrong before is not the new version's fault.
+            if (start == Start.FAILED || start == Start.UNHEALTHY && wasHealthy) {
+                throw new IOException("the new version does not work");
+            }
+            return start == Start.HEALTHY || !wasHealthy;
+        } catch (IOException e) {
+            System.err.println("consort: " + e.getMessage() + "; restoring the old version");
+            if (restarted.isPresent()) {
+                new Lifecycle(base, home).stop(true);
+            }
+            installation.undo();
+            if (restarted.isPresent()) {
+                start(base, wait, options);
+            }
+            throw new IOException("the upgrade failed, and the old version was restored", e);
+        }
+    }
+
+    private Start start(Path distribution, Duration wait, Optional<String> options)
+            throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(
-                        base + "/bin/consort",
+                        distribution + "/bin/consort",
                         "start",
                         "--home",
                         home.toString(),
                         "--wait",
-                        String.valueOf(wait.toSeconds()))
+                        wait.toMillis() + "ms")
                 .redirectErrorStream(true);
         options.ifPresent(earlier -> builder.environment().putIfAbsent("CONSORT_OPTS", earlier));
-        System.out.println("starting in " + home);
+        System.out.println("starting in " + home + ", and waiting for at most " + wait.toSeconds() + " s");
+        long began = System.nanoTime();
         Process process = builder.start();
         byte[] output = process.getInputStream().readAllBytes();
         // A starting node says what to do if it stays blocked. That advice is wrong once it has joined.
-        if (process.waitFor() != 0) {
-            System.out.writeBytes(output);
+        if (process.waitFor() == 0) {
+            return Start.HEALTHY;
         }
-        return process.exitValue();
+        System.out.writeBytes(output);
+        if (ContainerProcess.in(home).isEmpty()) {
+            return Start.FAILED;
+        } else if (System.nanoTime() - began >= wait.toNanos()) {
+            return MISSING_MODULE
+                            .matcher(new String(output, StandardCharsets.UTF_8))
+                            .find()
+                    ? Start.UNHEALTHY
+                    : Start.UNFINISHED;
+        }
+        // 'start' gives up early only for a problem that will not go away by itself.
+        return process.exitValue() == CommandException.ERROR ? Start.UNHEALTHY : Start.FAILED;
     }
 
-    /** Returns both paths. Java can't move a folder out of a lower layer of an overlay file system. */
-    private static List<Path> move(Path from, Path to) throws IOException, InterruptedException {
-        execute("cannot move " + from, "mv", from, to);
-        return List.of(from, to);
-    }
-
-    private static void execute(String failure, Object... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Stream.of(command).map(String::valueOf).toList())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException(
-                    failure + ": " + output.strip().lines().findFirst().orElse(""));
+    private void report(Optional<Path> link, List<Path> others) throws IOException {
+        System.out.println("upgraded " + link.orElse(base));
+        if (link.isPresent()) {
+            System.out.println("It links to " + link.get().toRealPath() + " now. To go back: ln -sfn "
+                    + Lifecycle.quote(base.toString()) + " "
+                    + Lifecycle.quote(link.get().toString()) + ", and restart");
+        }
+        for (Path other : others) {
+            boolean isSupervised = ContainerProcess.in(other)
+                    .filter(ContainerProcess::isSupervised)
+                    .isPresent();
+            System.out.println("The container in " + other + " still runs the old version. Restart it now"
+                    + (isSupervised ? " with its service manager" : ""));
         }
     }
 }

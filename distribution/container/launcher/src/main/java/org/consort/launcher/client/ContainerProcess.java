@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Starts and finds the process of a container. */
@@ -27,6 +29,7 @@ public final class ContainerProcess {
         -XX:CompileThresholdScaling=6 -XX:Tier4InvocationThreshold=10000 -XX:Tier4MinInvocationThreshold=2500
         -XX:Tier4CompileThreshold=20000 -XX:Tier4BackEdgeThreshold=200000 -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000""";
 
+    private static final String BASE_OPTION = "-Dconsort.base=";
     private static final String HOME_OPTION = "-Dconsort.home=";
 
     /**
@@ -58,8 +61,7 @@ public final class ContainerProcess {
         }
         command.addAll(jvmOptions);
         command.addAll(userOptions(home));
-        command.addAll(
-                List.of("-Dconsort.base=" + base, HOME_OPTION + home, "-jar", base + "/lib/consort-launcher.jar"));
+        command.addAll(List.of(BASE_OPTION + base, HOME_OPTION + home, "-jar", base + "/lib/consort-launcher.jar"));
         return command;
     }
 
@@ -81,6 +83,19 @@ public final class ContainerProcess {
     /** Whether a container has the {@link #SUPERVISED_OPTION}. */
     public static boolean isSupervised(ProcessHandle container) {
         return commandLine(container).orElse("").contains(SUPERVISED_OPTION);
+    }
+
+    /** The homes of the containers that run from a distribution, as far as this user can see their processes. */
+    public static List<Path> homesOf(Path base) {
+        Pattern options = Pattern.compile(
+                Pattern.quote(BASE_OPTION + base) + "[\0 ]" + Pattern.quote(HOME_OPTION) + "([^\0]+?)[\0 ]-jar[\0 ]");
+        return ProcessHandle.allProcesses()
+                .map(process -> options.matcher(commandLine(process).orElse("")))
+                .filter(Matcher::find)
+                .map(found -> Path.of(found.group(1)))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private static Optional<String> commandLine(ProcessHandle process) {

@@ -1,0 +1,192 @@
+package org.consort.launcher.cli;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import org.consort.launcher.client.HomeFolders;
+
+/**
+ * Installs a new version of the distribution, and can undo that until it is closed. If there is a link to the
+ * distribution, the new version gets a folder next to the old one, and the link is switched. Otherwise the files are
+ * replaced in place. This process can then use only the jars that it has opened before.
+ */
+final class Installation implements Closeable {
+
+    private static final String LAUNCHER = "lib/consort-launcher.jar";
+    private static final Set<String> KEPT = Set.of("etc", "deploy", "data", "log", "run", "cache", "secrets");
+
+    /** Anything else may be the operator's, such as a key store. */
+    private static final Set<String> REPLACED =
+            Set.of("bin", "bundles", "lib", "webconsole", "demo", "deployment", "docs", "CHANGELOG.md", "LICENSE");
+
+    private final Path base;
+    private final Optional<Path> link;
+    private final Path work;
+    private final Path next;
+    private final Path old;
+    private final Deque<List<Path>> moves = new ArrayDeque<>();
+
+    /** Throws if this user can't install a version, or if an earlier upgrade needs attention. */
+    Installation(Path base, Optional<Path> link) throws IOException {
+        this.base = base;
+        this.link = link;
+        this.work = link.isPresent() ? base.resolveSibling(".upgrade-" + base.getFileName()) : base.resolve(".upgrade");
+        this.next = work.resolve("new");
+        this.old = work.resolve("old");
+        for (Path folder : List.of(
+                work.resolve("..").normalize(), link.map(Path::getParent).orElse(base.resolve("lib")))) {
+            if (!Files.isWritable(folder)) {
+                throw new IOException("cannot write to " + folder + ": upgrade as its owner, or as root");
+            }
+        }
+        if (!HomeFolders.list(old).isEmpty()) {
+            throw new IOException("an earlier upgrade did not finish, and " + old
+                    + " contains the previous version: move its files back if you need them, then delete " + work);
+        }
+        HomeFolders.delete(work);
+        Files.createDirectory(work, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /** Unpacks an archive or copies a folder, without changing the installed version. */
+    void unpack(Path source) throws IOException, InterruptedException {
+        Files.createDirectory(next);
+        if (!Files.isDirectory(source)) {
+            execute(
+                    "cannot unpack " + source,
+                    "tar",
+                    "--no-same-owner",
+                    "-xf",
+                    source,
+                    "-C",
+                    next,
+                    "--strip-components",
+                    1);
+        } else if (link.isPresent() && Files.exists(source.resolve("data"))) {
+            throw new IOException(
+                    source + " is the home of a container, whose files must stay private: upgrade with the archive");
+        } else {
+            execute("cannot copy " + source, "cp", "-R", source + "/.", next);
+        }
+        execute("cannot make " + next + " writable", "chmod", "-R", "u+w,o-w", next);
+        if (!Files.isReadable(next.resolve(LAUNCHER)) || !Files.isDirectory(next.resolve("bundles"))) {
+            throw new IOException(source + " does not contain a Consort distribution");
+        }
+        setOwnerAndPermissions();
+    }
+
+    /** Whoever could run and upgrade the old version can do so with the new one, whatever the umask of this user. */
+    private void setOwnerAndPermissions() throws IOException, InterruptedException {
+        boolean mayHavePrivateFiles = Files.exists(next.resolve("data"));
+        for (Path part : HomeFolders.list(next)) {
+            if (!mayHavePrivateFiles || REPLACED.contains(part.getFileName().toString())) {
+                execute("cannot make " + part + " readable", "chmod", "-R", "a+rX", part);
+            }
+        }
+        Files.setPosixFilePermissions(next, Files.getPosixFilePermissions(base));
+        if (Files.getAttribute(next, "unix:uid").equals(0)) {
+            String owner = Files.getAttribute(base, "unix:uid") + ":" + Files.getAttribute(base, "unix:gid");
+            execute("cannot change the owner of " + next, "chown", "-R", "-h", owner, next);
+        }
+    }
+
+    /** Puts the unpacked version in the place of the old one. Returns its folder. */
+    Path install() throws IOException, InterruptedException {
+        if (link.isPresent()) {
+            Path folder = unusedFolder();
+            move(next, folder);
+            switchLink(link.get(), folder);
+            return folder;
+        }
+        Files.createDirectory(old);
+        for (Path part : HomeFolders.list(next)) {
+            String name = part.getFileName().toString();
+            Path installed = base.resolve(name);
+            if (REPLACED.contains(name) && Files.exists(installed)) {
+                move(installed, old.resolve(name));
+            }
+            if (!KEPT.contains(name) && !name.startsWith(".") && !Files.exists(installed)) {
+                move(part, installed);
+            }
+        }
+        return base;
+    }
+
+    private Path unusedFolder() throws IOException {
+        String name;
+        try (JarFile launcher = new JarFile(next.resolve(LAUNCHER).toFile())) {
+            name = "consort-"
+                    + Optional.ofNullable(launcher.getManifest())
+                            .map(manifest ->
+                                    manifest.getMainAttributes().getValue(Attributes.Name.IMPLEMENTATION_VERSION))
+                            .filter(version -> version.matches("[\\w.+-]{1,64}"))
+                            .orElseThrow(() -> new IOException("the new " + LAUNCHER + " has no valid version"));
+        }
+        Path folder = base.resolveSibling(name);
+        for (int number = 2; Files.exists(folder, LinkOption.NOFOLLOW_LINKS); number++) {
+            folder = base.resolveSibling(name + "_" + number);
+        }
+        return folder;
+    }
+
+    /** The link is never missing, so a service manager may start the node at any moment. */
+    private static void switchLink(Path link, Path target) throws IOException {
+        Path draft = link.resolveSibling("." + link.getFileName() + ".new");
+        Files.deleteIfExists(draft);
+        Files.createSymbolicLink(
+                draft, link.resolve("..").normalize().toRealPath().relativize(target));
+        Files.move(draft, link, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Restores the old version, also after a part of the installation. */
+    void undo() throws IOException, InterruptedException {
+        if (link.isPresent()) {
+            switchLink(link.get(), base);
+        }
+        for (List<Path> move : moves) {
+            execute("cannot move " + move.get(1), "mv", move.get(1), move.get(0));
+        }
+    }
+
+    /** Deletes the files that were replaced in place. A version that was behind the link stays. */
+    void commit() throws IOException {
+        HomeFolders.delete(old);
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (HomeFolders.list(old).isEmpty()) {
+            HomeFolders.delete(work);
+        }
+    }
+
+    /** Java can't move a folder out of a lower layer of an overlay file system. */
+    private void move(Path from, Path to) throws IOException, InterruptedException {
+        execute("cannot move " + from, "mv", from, to);
+        moves.push(List.of(from, to));
+    }
+
+    private static void execute(String failure, Object... command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(
+                        Stream.of(command).map(String::valueOf).toList())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException(
+                    failure + ": " + output.strip().lines().findFirst().orElse(""));
+        }
+    }
+}
