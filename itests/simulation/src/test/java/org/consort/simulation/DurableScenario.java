@@ -18,6 +18,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.consort.Group;
+import org.consort.GroupSettings;
 import org.consort.Outcome;
 import org.consort.View;
 import org.consort.VoterId;
@@ -53,6 +54,9 @@ final class DurableScenario implements Application {
 
     /** The nodes that start with a quarter of the usual heap. */
     final Set<String> smallNodes = new HashSet<>();
+
+    /** The nodes whose configuration names the transport {@code tls} from their next start on. */
+    final Set<String> tlsNodes = new HashSet<>();
 
     /** The outcomes of the forced changes so far. */
     final List<Outcome<?>> forced = new ArrayList<>();
@@ -251,6 +255,11 @@ final class DurableScenario implements Application {
     @Override
     public void forced(Outcome<?> outcome) {
         forced.add(outcome);
+    }
+
+    @Override
+    public GroupSettings settings(String node, GroupSettings planned) {
+        return tlsNodes.contains(node) ? planned.transport("tls").seeds("tls-a", "tls-b", "tls-c") : planned;
     }
 
     @Override

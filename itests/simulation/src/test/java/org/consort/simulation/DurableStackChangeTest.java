@@ -94,6 +94,36 @@ class DurableStackChangeTest {
     }
 
     @Test
+    void a_voter_that_was_down_during_the_move_to_tls_returns_with_its_new_configuration() {
+        DurableScenario scenario = withoutCompaction().withExtraTransport("tls");
+        scenario.kill("c")
+                .then(new Fault.ChangeStack("b", DURABLE.over("tls")))
+                .check("b", process -> scenario.tlsNodes.add("c"))
+                .start("c")
+                .serves("c")
+                .run();
+    }
+
+    @Test
+    void a_voter_that_is_configured_with_tls_says_why_it_does_not_join_a_group_without_tls() {
+        DurableScenario scenario = withoutCompaction().withExtraTransport("tls");
+        scenario.kill("c")
+                .check("b", process -> scenario.tlsNodes.add("c"))
+                .start("c")
+                .pause(3_000)
+                .expect(
+                        "c",
+                        "the reason",
+                        group -> group.submit(ByteBuffer.allocate(1)),
+                        outcome -> outcome.toString().contains("transport 'sim' has no TLS"))
+                .kill("c")
+                .check("b", process -> scenario.tlsNodes.clear())
+                .start("c")
+                .serves("c")
+                .run();
+    }
+
+    @Test
     void a_log_that_spans_epochs_is_still_compacted() {
         withLogLimit(65_536)
                 .then(Change.BUNDLE.fault)

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.consort.Group;
+import org.consort.GroupSettings;
 import org.consort.Outcome;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.model.ModelFactory;
@@ -18,6 +19,11 @@ public interface Application {
     /** Further models for the process that this node starts now. Nodes may get different versions. */
     default List<ModelFactory> models(String node) {
         return List.of();
+    }
+
+    /** The group's settings for the process that this node starts now, given the settings of the plan. */
+    default GroupSettings settings(String node, GroupSettings planned) {
+        return planned;
     }
 
     /** Whether a node may leave the group permanently for this reason. If not, that fails the run. */

@@ -40,7 +40,8 @@ final class SimModules implements ModuleRegistry {
         this.models = new ArrayList<>(sim.plan().abstractions());
         this.recorder = new RecordingModel.Factory(sim);
         sim.plan().transports().forEach(type -> transports.put(type, new SimTransport(process, type)));
-        boolean late = transports.size() > 1 && random.chance(0.3);
+        // A node may be configured with the TLS transport, and can't join before that transport is open.
+        boolean late = transports.size() > 1 && !transports.containsKey(SimTransport.TLS) && random.chance(0.3);
         this.allOpenNanos =
                 late ? sim.context().clock.nowNanos() + random.between(1, LATEST_MILLIS) * VirtualClock.MILLI : 0;
     }

@@ -53,7 +53,7 @@ final class SimNode {
                 NodeSettings.named(name),
                 modules,
                 new SimEnvironment(process, sim.disk(name), sim.application().heapBytes(name)));
-        GroupSettings settings = sim.plan().group(sim.schedule(), name);
+        GroupSettings settings = sim.application().settings(name, sim.plan().group(sim.schedule(), name));
         ModelFactory[] own = Stream.concat(Stream.of(modules.recorder()), sim.application().models(name).stream())
                 .toArray(ModelFactory[]::new);
         this.group = node.join(sim.wiped().contains(name) ? settings.with("found", "never") : settings, own);

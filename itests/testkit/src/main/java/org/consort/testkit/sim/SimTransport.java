@@ -14,6 +14,9 @@ final class SimTransport implements Transport {
     /** The transport on which groups are founded. */
     static final String TYPE = "sim";
 
+    /** The extra transport that claims to have TLS. */
+    static final String TLS = "tls";
+
     private final SimProcess process;
     private final String type;
 
@@ -30,6 +33,11 @@ final class SimTransport implements Transport {
     @Override
     public String address() {
         return SimContext.address(type, process.name());
+    }
+
+    @Override
+    public boolean verifiesNames() {
+        return type.equals(TLS);
     }
 
     @Override

@@ -90,6 +90,11 @@ public final class GroupSecurity {
         return tlsRefusal(name, transport.verifiesNames()).or(() -> exposure(name, transport));
     }
 
+    /** Whether this node denies links on transports without TLS. */
+    public boolean requiresTls() {
+        return !tlsTransport.isEmpty();
+    }
+
     private Optional<String> tlsRefusal(String name, boolean verifiesNames) {
         String configured = tlsTransport;
         return verifiesNames || configured.isEmpty() || configured.equals(name)

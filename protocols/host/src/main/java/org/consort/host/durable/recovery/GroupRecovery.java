@@ -157,8 +157,12 @@ public final class GroupRecovery implements MembershipListener {
 
     private void restore(LogReader.Found log) {
         EpochBoundary last = log.last();
-        if (!context.notes().takeRedirected() && !last.stack().transport().equals(state.mainPath().transport)) {
-            wantedTransport = last.stack().transport();
+        String transport = last.stack().transport();
+        // The group may have moved to TLS while this node was down. The node can find that out only with its state.
+        if (!context.notes().takeRedirected()
+                && !transport.equals(state.mainPath().transport)
+                && !redirect.lacksRequiredTls(transport)) {
+            wantedTransport = transport;
             return;
         }
         context.explain("this node is restoring the state of its models from its log");

@@ -4,6 +4,7 @@ import java.util.function.BooleanSupplier;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,12 @@ public final class TransportRedirect {
     /** Whether this node has such a transport. */
     public boolean isPossible(String transport) {
         return context.modules().hasTransport(transport);
+    }
+
+    /** Whether this node requires TLS, and has no open transport of this name with TLS. */
+    boolean lacksRequiredTls(String transport) {
+        Transport open = context.modules().openTransports().get(transport);
+        return context.security().requiresTls() && (open == null || !open.verifiesNames());
     }
 
     /**
