@@ -1,7 +1,6 @@
 package org.consort.services.release;
 
 import java.lang.annotation.Annotation;
-import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -22,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,7 +99,9 @@ public final class FieldHashes {
         if (earlier != null) {
             return earlier;
         }
-        long hash = application.contains(value.getClass()) ? hashOwnObject(value, depth) : hashContainer(value, depth);
+        // The proxy of an interface that is not public is in the application's package, under a numbered name.
+        boolean isOwn = application.contains(value.getClass()) && !(value instanceof Proxy);
+        long hash = isOwn ? hashOwnObject(value, depth) : hashContainer(value, depth);
         known.put(value, hash);
         return hash;
     }
@@ -118,6 +118,10 @@ public final class FieldHashes {
 
     /** Only lists and arrays have an order that is the same in all JVMs. */
     private long hashContainer(Object container, int depth) throws ReflectiveOperationException {
+        if (container.getClass().isArray() && !(container instanceof Object[])) {
+            // An array of primitives may be a large, preallocated state, so its elements are not boxed.
+            return Arrays.deepHashCode(new Object[] {container});
+        }
         boolean isOrdered = !(container instanceof Map || container instanceof Collection) || container instanceof List;
         long hash = OPAQUE;
         for (Object element : elements(container)) {
@@ -129,10 +133,8 @@ public final class FieldHashes {
 
     /** Other collections than those of the JDK may be remote or lazy, so they are not read. */
     private static Iterable<?> elements(Object value) throws ReflectiveOperationException {
-        if (value.getClass().isArray()) {
-            return () -> IntStream.range(0, Array.getLength(value))
-                    .mapToObj(at -> Array.get(value, at))
-                    .iterator();
+        if (value instanceof Object[] array) {
+            return Arrays.asList(array);
         } else if (value instanceof Annotation && value instanceof Proxy) {
             List<Object> elements = new ArrayList<>();
             for (Method element : ReleaseFingerprint.elementsOf(value)) {

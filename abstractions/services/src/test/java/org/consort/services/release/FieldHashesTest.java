@@ -3,6 +3,9 @@ package org.consort.services.release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.AbstractList;
@@ -33,6 +36,18 @@ class FieldHashesTest {
         }
     }
 
+    /** The JDK defines the proxies of an annotation that is not public in the annotation's own package. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Configuration {
+        String currency();
+    }
+
+    @Configuration(currency = "EUR")
+    private interface Europe {}
+
+    @Configuration(currency = "USD")
+    private interface America {}
+
     private static Map<String, Long> hashes(Object value) {
         return FieldHashes.of(new Holder(value));
     }
@@ -46,6 +61,8 @@ class FieldHashesTest {
                 n -> Pattern.compile("a{" + n + "}"),
                 n -> Thread.State.values()[n],
                 n -> new int[] {n},
+                n -> new String[] {"region " + n},
+                n -> (n == 1 ? Europe.class : America.class).getAnnotation(Configuration.class),
                 n -> List.of(n, 3 - n),
                 n -> Set.of("blocked " + n),
                 n -> Map.of("tea", n, "milk", 3 - n),
@@ -66,6 +83,16 @@ class FieldHashesTest {
     @Test
     void the_order_of_a_set_does_not_matter() {
         assertEquals(hashes(new LinkedHashSet<>(List.of("a", "b"))), hashes(new LinkedHashSet<>(List.of("b", "a"))));
+    }
+
+    @Test
+    void the_name_of_a_proxy_class_does_not_matter() {
+        assertEquals(hashes(proxyOf(Europe.class)), hashes(proxyOf(America.class)));
+    }
+
+    /** The number in the name of its class depends on the proxies that the JVM has defined earlier. */
+    private static Object proxyOf(Class<?> type) {
+        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> 0);
     }
 
     @Test
