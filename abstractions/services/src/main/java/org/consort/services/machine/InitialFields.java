@@ -1,9 +1,12 @@
 package org.consort.services.machine;
 
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.consort.services.release.FieldHashes;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -18,9 +21,29 @@ record InitialFields(Map<String, Long> hashes) {
     /** For an object whose fields are not compared, because the user has named its release or it replays no calls. */
     static final InitialFields NONE = new InitialFields(Map.of());
 
-    /** Reads the fields only once for each object, because later they hold the state of the service. */
-    static InitialFields of(Object object, ObjectProgress progress) {
-        return new InitialFields(progress.computedField("initialFields", () -> FieldHashes.of(object)));
+    /**
+     * Reads the fields only once for each object, because later they hold the state of the service. An object outlives
+     * its group if the node leaves and joins again, so all groups share the cache. Does not keep objects alive.
+     * Thread-safe.
+     */
+    static final class Cache {
+
+        private final Map<WeakReference<Object>, Map<String, Long>> known = new ConcurrentHashMap<>();
+
+        /** @param progress passes the hashes on to the next version of the bundle */
+        InitialFields of(Object object, ObjectProgress progress) {
+            known.keySet().removeIf(each -> each.get() == null);
+            Optional<Map<String, Long>> earlier = known.entrySet().stream()
+                    .filter(each -> each.getKey().refersTo(object))
+                    .map(Map.Entry::getValue)
+                    .findFirst();
+            Map<String, Long> hashes =
+                    progress.computedField("initialFields", () -> earlier.orElseGet(() -> FieldHashes.of(object)));
+            if (earlier.isEmpty()) {
+                known.put(new WeakReference<>(object), hashes);
+            }
+            return new InitialFields(hashes);
+        }
     }
 
     /** The names of the fields that both objects have, with different values. */

@@ -34,6 +34,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     private final Map<String, ValueEncoding> encodings = new ConcurrentHashMap<>();
     private final Map<String, ReplicationAlgorithm> algorithms;
     private final Map<Thread, String> active;
+    private final InitialFields.Cache initialFields;
     private final ValueEncoding plain = PlainEncoding.evolving(Optional.empty());
     private final List<Consumer<Map<String, ServiceInfo>>> listeners = new CopyOnWriteArrayList<>();
     private final Map<Thread, RunningCall> running = new ConcurrentHashMap<>();
@@ -45,11 +46,16 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
      *
      * @param algorithms the algorithms that are installed at this node, by name; the map may change
      * @param active the {@code active} services of all groups, by the thread that is running one of their methods
+     * @param initialFields those of the objects of all groups
      */
-    LocalRegistry(Map<String, ReplicationAlgorithm> algorithms, Map<Thread, String> active) {
+    LocalRegistry(
+            Map<String, ReplicationAlgorithm> algorithms,
+            Map<Thread, String> active,
+            InitialFields.Cache initialFields) {
         super(new ServiceCounters());
         this.algorithms = algorithms;
         this.active = active;
+        this.initialFields = initialFields;
     }
 
     /** Continues with the objects of earlier versions of the bundle. */
@@ -96,7 +102,8 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         ValueEncoding encoding = spec.encoding().orElse(plain);
         new ServiceInterface(spec.type()).check(encoding);
         ObjectProgress progress = ObjectProgress.of(kept, spec.name(), spec.object());
-        RegisteredObject object = new RegisteredObject(spec, algorithm.isActive(), encoding, running, active, progress);
+        RegisteredObject object =
+                new RegisteredObject(spec, algorithm.isActive(), encoding, running, active, progress, initialFields);
         RegisteredObject present = registered.merge(spec.name(), object, (old, next) -> old);
         if (present != object && !present.replace(object)) {
             throw new IllegalStateException(

@@ -55,7 +55,8 @@ final class RegisteredObject {
             ValueEncoding encoding,
             Map<Thread, RunningCall> running,
             Map<Thread, String> active,
-            ObjectProgress progress) {
+            ObjectProgress progress,
+            InitialFields.Cache initialFields) {
         this.spec = spec;
         this.descriptor = new ServiceDescriptor(
                 spec.name(),
@@ -68,7 +69,7 @@ final class RegisteredObject {
                 ? spec.release().orElseGet(() -> ReleaseFingerprint.of(spec.name(), spec.object()))
                 : Releases.NONE;
         this.fields = descriptor.replaysCalls() && spec.release().isEmpty()
-                ? InitialFields.of(spec.object(), progress)
+                ? initialFields.of(spec.object(), progress)
                 : InitialFields.NONE;
         this.properties = ServiceProperties.of(spec.properties());
         this.methods = OfferedMethods.of(spec, encoding);

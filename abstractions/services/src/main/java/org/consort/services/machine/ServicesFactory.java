@@ -25,6 +25,7 @@ public final class ServicesFactory implements ModelFactory {
 
     private final Map<String, ReplicationAlgorithm> algorithms = new ConcurrentHashMap<>();
     private final Map<Thread, String> active = new ConcurrentHashMap<>();
+    private final InitialFields.Cache initialFields = new InitialFields.Cache();
 
     /** Called by the service runtime or the service loader. Finds the algorithms on the class path. */
     public ServicesFactory() {
@@ -59,6 +60,6 @@ public final class ServicesFactory implements ModelFactory {
     @Override
     public Model create(Settings settings, Group group) {
         settings.allow(List.of());
-        return new ServicesModel(group, algorithms, active);
+        return new ServicesModel(group, algorithms, active, initialFields);
     }
 }

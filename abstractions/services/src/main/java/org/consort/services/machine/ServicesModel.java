@@ -17,8 +17,12 @@ final class ServicesModel implements Model {
     private final LocalRegistry registry;
     private final ServicesApi api;
 
-    ServicesModel(Group group, Map<String, ReplicationAlgorithm> algorithms, Map<Thread, String> active) {
-        this.registry = new LocalRegistry(algorithms, active);
+    ServicesModel(
+            Group group,
+            Map<String, ReplicationAlgorithm> algorithms,
+            Map<Thread, String> active,
+            InitialFields.Cache initialFields) {
+        this.registry = new LocalRegistry(algorithms, active, initialFields);
         this.api = new ServicesApi(group, registry);
     }
 

@@ -34,6 +34,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     private final Map<String, Model> running = new HashMap<>();
 
     private final Map<MemberId, ConcurrentMap<String, Object>> shared = new HashMap<>();
+    private final InitialFields.Cache initialFields = new InitialFields.Cache();
 
     /** The share of the budget that all members have for the services. */
     long stateLimitBytes = MemoryBudget.NOMINAL.stateLimitBytes();
@@ -102,7 +103,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     }
 
     private Model newModel(Group group, Member member) {
-        Model model = new ServicesModel(group, algorithms(), ACTIVE);
+        Model model = new ServicesModel(group, algorithms(), ACTIVE, initialFields);
         model.attach(shared.computeIfAbsent(member.id(), id -> new ConcurrentHashMap<>()));
         return model;
     }

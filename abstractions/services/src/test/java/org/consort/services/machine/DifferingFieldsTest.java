@@ -72,6 +72,20 @@ class DifferingFieldsTest extends InventoryFixture {
         assertHealthy();
     }
 
+    /** A container leaves the group and joins it again when a local setting changes. Its OSGi services stay. */
+    @Test
+    void the_state_of_an_object_whose_node_has_joined_the_group_again_is_no_difference() {
+        Warehouse used = startAll().get(2);
+        reserve(1, 10);
+        cluster.leave(2);
+        cluster.join();
+
+        start(2, used);
+
+        assertReserved(10);
+        assertHealthy();
+    }
+
     @Test
     void the_fields_of_a_named_release_are_not_compared() {
         release = Optional.of("1.0");
