@@ -279,8 +279,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     .removeIf(id -> board.get(id)
                             .filter(known -> !known.job().state().isFinal())
                             .isEmpty());
-            held.removeIf(id ->
-                    board.get(id).filter(known -> known.job().state() == QUEUED).isEmpty());
+            held.removeIf(id -> board.get(id)
+                    .filter(known -> known.job().state() == QUEUED)
+                    .flatMap(known -> progress.hold(known.job()))
+                    .isEmpty());
             board.in(RUNNING).forEach(running -> follow(running, view));
             unreported.removeIf(this::reportLate);
             view.member(name).filter(self -> self.id().equals(group.self())).ifPresent(self -> startJobs(self));

@@ -86,10 +86,16 @@ class SchedulerTest {
                 "the status names both jobs",
                 () -> members.scheduler(0).limitation().orElse("").contains("[own, strangers]"));
         assertTrue(get(scheduler.job("own")).orElseThrow().detail().startsWith("held"));
+        for (int member = 0; member < 3; member++) {
+            members.scheduler(member).resize(new Capacity(0, false, KEPT, 0));
+        }
         get(scheduler.submit(own));
+        AWAIT.until(
+                "a member without a free slot no longer names the signed job",
+                () -> members.scheduler(0).limitation().orElse("").contains("[strangers]"));
+        members.scheduler(0).resize(new Capacity(2, false, KEPT, 0));
         assertEquals(SUCCEEDED, get(scheduler.finished("own")).state());
 
-        members.scheduler(2).resize(new Capacity(0, false, KEPT, 0));
         get(scheduler.submit(JobSpec.of("true").id("waiting").at(JobTarget.member("c"))));
         members.setSecrets("k1", "k2");
         Database database = members.group(2).get(Database.class);
