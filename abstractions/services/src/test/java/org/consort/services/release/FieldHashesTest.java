@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class FieldHashesTest {
 
+    @SuppressWarnings("UnusedVariable") // The hashes read the fields by reflection.
     private static final class Holder {
         Object value;
         transient Object ignored = new AtomicInteger(System.identityHashCode(this));
