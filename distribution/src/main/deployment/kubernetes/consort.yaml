@@ -22,7 +22,8 @@ data:
     # More than half of 'replicas'. This many nodes have to find each other before they found the group.
     found.quorum = 2
     security = encrypted
-    security.secrets = ${env:CONSORT_HOME}/secrets/group
+    # The mounted file, so that a change of the Secret needs no restart.
+    security.secrets = /run/secrets/consort/group
   org.consort.http.cfg: |
     # All addresses, because 'kubectl port-forward' connects to the pod's loopback address.
     host = 0.0.0.0
@@ -141,7 +142,8 @@ spec:
       volumes:
         - {name: tmp, emptyDir: {}}
         - {name: config, configMap: {name: consort}}
-        - {name: secrets, secret: {secretName: consort}}
+        # Consort refuses a secret that all users can read.
+        - {name: secrets, secret: {secretName: consort, defaultMode: 0440}}
   volumeClaimTemplates:
     # A node needs its data directory again when it restarts. A log on disk (quorum.storage = durable) may need more space.
     - metadata: {name: home}

@@ -11,6 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -119,17 +120,22 @@ class DeploymentTest {
         }
     }
 
-    /** What is mounted into the pods, readable by others as mounts are. */
+    /** What is mounted into the pods. */
     private void mount(KubernetesManifest manifest, String net) throws IOException {
         Path config = Files.createDirectories(folder.resolve("config"));
+        Path secrets = Files.createDirectories(folder.resolve("secrets"));
         for (Map.Entry<?, ?> file : ((Map<?, ?>) manifest.get("ConfigMap", "data")).entrySet()) {
             // These pods share one network stack.
             Files.writeString(
                     config.resolve((String) file.getKey()),
-                    ((String) file.getValue()).replace("0.0.0.0", "${env:POD_IP}"));
+                    ((String) file.getValue())
+                            .replace("0.0.0.0", "${env:POD_IP}")
+                            .replace("/run/secrets/consort", secrets.toString()));
         }
-        Path secrets = Files.createDirectories(folder.resolve("secrets"));
-        Files.writeString(secrets.resolve("group"), "k1 = " + TOKEN + "\n");
+        // The node reads this file in place. The entry point copies the other file, which others can read.
+        Files.setPosixFilePermissions(
+                Files.writeString(secrets.resolve("group"), "k1 = " + TOKEN + "\n"),
+                PosixFilePermissions.fromString("r--------"));
         Files.writeString(secrets.resolve("http"), "ops = " + TOKEN + "\n");
         String service = (String) manifest.get("Service", "metadata", "name");
         Files.writeString(
