@@ -12,7 +12,8 @@ import org.consort.control.Condition;
  * @param json the feature's document, at most {@link #MAX_JSON_CHARS} characters
  * @param bundles the bundles of the document, in its order; at most {@link #MAX_BUNDLES}
  * @param where a {@link Condition} that selects the members; empty for all members
- * @param submitter the name of the member at which this version was submitted, as the log records it; empty before that
+ * @param submitter the name of the member at which this version was submitted, as the log records it; empty before
+ *     that, and in the copy that a node stores of a feature whose signature it can't verify
  */
 public record FeatureDefinition(String id, String json, List<BundleArtifact> bundles, String where, String submitter) {
 

@@ -54,6 +54,11 @@ record Proposal(
                 Action.RESTORE, "", stored.features(), false, false, timeout, Jars.MAX_BYTES, stored.time());
     }
 
+    /** Whether the feature comes from the disk of a node that could not verify its signature. */
+    boolean restoresHeld(FeatureDefinition feature) {
+        return action == Action.RESTORE && feature.submitter().isEmpty();
+    }
+
     /** Whether members change one at a time, because the previous version is serving. */
     boolean isRolling() {
         return action == Action.UPDATE || action == Action.RESTORE;

@@ -39,7 +39,7 @@ final class RuntimeDriver {
     private CompletableFuture<?> call = CompletableFuture.completedFuture(0);
     private int ticksToRetry;
 
-    /** The features that were left out of the last task, because they have no valid signature. */
+    /** The features that the last task does not run, because they have no valid signature. */
     private List<FeatureDefinition> held = List.of();
 
     /**
@@ -126,20 +126,24 @@ final class RuntimeDriver {
         Optional<Rollout> undecided = rollout.filter(each -> next.operation() != Task.Operation.COMMIT);
         FeatureSet all = undecided.map(Rollout::proposed).orElse(state.installed());
         held = all.features().stream().filter(each -> !isTrusted(each, state)).toList();
-        // A held feature must not reach the disk either, because this node signs the features that it restores.
-        FeatureSet features = new FeatureSet(
+        // A held feature is stored without its submitter, so that a restore does not sign it.
+        FeatureSet stored = new FeatureSet(
                 all.revision(),
-                all.features().stream().filter(each -> !held.contains(each)).toList());
+                all.features().stream()
+                        .map(each -> held.contains(each) ? each.withSubmitter("") : each)
+                        .toList());
+        List<FeatureDefinition> selected = all.runBy(state.member(self).orElseThrow()).stream()
+                .filter(each -> !held.contains(each))
+                .toList();
         Optional<String> refusal = undecided
                 .flatMap(each -> LocalRegistry.operatorRefusal(context, each.submitter()))
-                .or(() -> untrusted(features.runBy(state.member(self).orElseThrow())))
+                .or(() -> untrusted(selected))
                 .or(() -> all.features().isEmpty() ? Optional.empty() : registry.securityRefusal());
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(new SecurityException(refusal.get()));
         }
         Duration timeout = rollout.map(Rollout::timeout).orElse(FeatureChange.DEFAULT_TIMEOUT);
-        FeatureTask goal =
-                new FeatureTask(features, features.runBy(state.member(self).orElseThrow()), state.jars(), timeout);
+        FeatureTask goal = new FeatureTask(stored, selected, state.jars(), timeout);
         FeatureRuntime attached = runtime.orElseThrow();
         return switch (next.operation()) {
             case PREPARE -> RuntimeCalls.guarded(() -> attached.prepare(goal));

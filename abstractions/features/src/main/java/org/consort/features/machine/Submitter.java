@@ -10,6 +10,7 @@ import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.feature.Deployment;
+import org.consort.feature.FeatureDefinition;
 import org.consort.feature.FeatureError;
 import org.consort.models.PendingCallers;
 import org.consort.models.Responses;
@@ -58,7 +59,9 @@ final class Submitter {
             Proposal proposal, Function<String, Optional<ByteBuffer>> jars, Consumer<Deployment> progress) {
         CompletableFuture<Outcome<Deployment>> result = context.future();
         long token = callers.add(new Caller(jars, progress, result));
-        context.submit(Entries.propose(token, proposal, feature -> Signatures.of(group, feature)), Delivery.ATOMIC)
+        Function<FeatureDefinition, Signatures> signer =
+                feature -> proposal.restoresHeld(feature) ? Signatures.NONE : Signatures.of(group, feature);
+        context.submit(Entries.propose(token, proposal, signer), Delivery.ATOMIC)
                 .thenAccept(outcome -> callers.take(token)
                         .ifPresent(refused ->
                                 result.complete(Responses.outcome(outcome, FeatureError.values(), (at, in) -> at)

@@ -426,12 +426,28 @@ class DeploymentTest {
         assertEquals(2, cluster.node(3).features().installed().features().size());
         assertTrue(cluster.calls.stream().allMatch(call -> call.endsWith("[]")), cluster.calls::toString);
         for (Node node : cluster.nodes) {
-            assertEquals(List.of(), node.disk.features().features());
             assertTrue(node.features().whyNotReady().orElseThrow().contains("[g:evil:3, g:shop:1]"));
         }
 
         assertTrue(done(cluster.submit(update(ONE))).succeeded());
         assertEquals(Collections.nCopies(4, RUNS_ONE), cluster.running());
+        assertTrue(done(cluster.submit(remove("evil"))).succeeded());
+        assertAllRun(RUNS_ONE);
+    }
+
+    @Test
+    void a_held_feature_is_kept_and_still_held_after_all_nodes_have_restarted() {
+        installWithoutSecret(Cluster.feature("evil", 3, 10));
+        installOne();
+        var disk = cluster.node(0).disk;
+
+        cluster = new Cluster(1);
+        cluster.node(0).disk = disk;
+        cluster.node(0).attach();
+        cluster.settle();
+
+        assertEquals(RUNS_ONE, cluster.node(0).running);
+        assertTrue(cluster.node(0).features().whyNotReady().orElseThrow().contains("[g:evil:3]"));
         assertTrue(done(cluster.submit(remove("evil"))).succeeded());
         assertAllRun(RUNS_ONE);
     }

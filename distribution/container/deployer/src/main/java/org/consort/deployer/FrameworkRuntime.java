@@ -91,7 +91,10 @@ final class FrameworkRuntime implements FeatureRuntime {
     public CompletableFuture<Integer> prepare(FeatureTask task) {
         return submit(task.timeout(), deadline -> {
             for (FeatureDefinition feature : task.all().features()) {
-                FeatureDocument.of(feature);
+                // A held feature may be forged, and must not prevent the removal of another held feature.
+                if (!feature.submitter().isEmpty()) {
+                    FeatureDocument.of(feature);
+                }
             }
             store.prepare(task);
             Plan plan = plan(task, deadline);
