@@ -132,7 +132,7 @@ public final class GroupSearch {
             lookUp();
         }
         askedInRound.clear();
-        seeds.newRound();
+        seeds.newRound(nowNanos);
         for (Seed seed : seeds.all()) {
             if (seed.status == Status.OPEN) {
                 greet(seed);

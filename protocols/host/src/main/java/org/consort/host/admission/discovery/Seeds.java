@@ -59,6 +59,8 @@ public final class Seeds {
         boolean isRefusing;
 
         int missed;
+        /** The beginning of the first round in a row without any answer. A denial is an answer. */
+        long silentSinceNanos;
         /** Names of the nodes that may have the group's state, as the node there says. */
         public List<String> others = List.of();
         /** Whether this node has ever reached itself at this address, however the address is written. */
@@ -95,6 +97,9 @@ public final class Seeds {
 
     private static final int ROUNDS_UNTIL_GONE = 5;
 
+    /** Rounds alone are no measure: without a route to an address, five rounds take a fraction of a second. */
+    private static final long SILENCE_UNTIL_GIVEN_UP_NANOS = 8_000_000_000L;
+
     private final Map<String, Seed> all = new LinkedHashMap<>();
     private final Supplier<List<String>> own;
     private final String self;
@@ -107,6 +112,7 @@ public final class Seeds {
     private final boolean givesUpSilentNodes;
 
     private List<String> configured = List.of();
+    private long roundBeganNanos;
 
     /** Whether the last round may have missed the group. */
     private boolean hidden;
@@ -150,6 +156,7 @@ public final class Seeds {
             return Optional.empty();
         }
         Seed made = new Seed(address);
+        made.silentSinceNanos = roundBeganNanos;
         all.put(address, made);
         return Optional.of(made);
     }
@@ -199,7 +206,8 @@ public final class Seeds {
     }
 
     /** Starts a new round, in which every address is asked again. */
-    void newRound() {
+    void newRound(long nowNanos) {
+        roundBeganNanos = nowNanos;
         declined = false;
         // Where seeds are looked up, addresses change: those of nodes that are gone must not block the founding of the
         // group forever.
@@ -208,6 +216,9 @@ public final class Seeds {
                         seed.isGone() && quorum > 0 && !seed.mayHaveMoved && !configured.contains(seed.address));
         List<String> here = own.get();
         all.values().forEach(seed -> {
+            if (seed.status != Status.SILENT || !seed.remedy.isEmpty()) {
+                seed.silentSinceNanos = nowNanos;
+            }
             seed.status = here.contains(seed.address) ? Status.SELF : Status.OPEN;
             seed.id = Optional.empty();
             seed.others = List.of();
@@ -301,10 +312,16 @@ public final class Seeds {
         return new Unheard(names, doubts);
     }
 
-    /** A seed with a remedy is never given up: a node runs there, perhaps with the group and another secret. */
     private boolean mayHideGroup(Seed seed) {
-        boolean isGivenUp = seed.isGone() && (seed.mayHaveMoved || givesUpSilentNodes && seed.remedy.isEmpty());
-        return seed.status == Status.SILENT && !isGivenUp;
+        return seed.status == Status.SILENT && !(seed.isGone() && mayGiveUp(seed));
+    }
+
+    /** A listed seed with a remedy is never given up: a node runs there, perhaps with the group and another secret. */
+    private boolean mayGiveUp(Seed seed) {
+        if (givesUpSilentNodes && configured.contains(seed.address)) {
+            return seed.remedy.isEmpty() && roundBeganNanos - seed.silentSinceNanos >= SILENCE_UNTIL_GIVEN_UP_NANOS;
+        }
+        return seed.mayHaveMoved || givesUpSilentNodes && seed.remedy.isEmpty();
     }
 
     /** Whether this node may found the group if it does not exist. */
@@ -363,24 +380,31 @@ public final class Seeds {
      * slow to start, and an operator who followed that advice at each of them would found several groups.
      */
     public String lostStateAdvice() {
+        return silentAddressAdvice()
+                .orElse(
+                        ". Start the missing nodes, or wait for them. Only if they never return, see 'Starting over with an empty group' in docs/operations/blocked-groups.md");
+    }
+
+    private Optional<String> silentAddressAdvice() {
         String silent = all.values().stream()
                 .filter(seed -> quorum > 0 && seed.remedy.isEmpty() && mayHideGroup(seed))
                 .map(seed -> seed.address)
                 .collect(Collectors.joining(", "));
-        if (!silent.isEmpty()) {
-            return ". This node waits for " + silent
-                    + (givesUpSilentNodes
-                            ? " for a few more attempts"
-                            : ". If no node runs there any more, remove the address from DNS or from the file of seeds;"
-                                    + " in Kubernetes, delete its pod with --force");
+        if (silent.isEmpty()) {
+            return Optional.empty();
         }
-        return ". Start the missing nodes, or wait for them. Only if they never return, see 'Starting over with an empty group' in docs/operations/blocked-groups.md";
+        return Optional.of(". This node waits for " + silent
+                + (givesUpSilentNodes
+                        ? " for a few more attempts"
+                        : ". If no node runs there any more, remove the address from DNS or from the file of seeds;"
+                                + " in Kubernetes, delete its pod with --force"));
     }
 
     /** Says which node founds the group, if this one is not {@linkplain #isFirst the first}. */
     public String founder() {
         if (quorum > 0) {
-            return "the node whose name sorts first founds the group, once every address has answered";
+            return "the node whose name sorts first founds the group, once every address has answered"
+                    + silentAddressAdvice().orElse("");
         }
         String first = configured.get(0);
         return at(first).filter(seed -> seed.status == Status.NOT_IN).isPresent()

@@ -14,13 +14,15 @@ import org.junit.jupiter.api.Test;
 
 class SeedsTest {
 
+    private static final Unheard WAITS_FOR_B = new Unheard(Set.of("b"), Set.of(Unheard.Doubt.SILENT_SEED));
+
     private final Seeds seeds = new Seeds(() -> List.of("127.0.0.1:7800"), "a", 0, View.Policy.MAJORITY);
 
     /** Like localhost where the node listens at 127.0.0.1. */
     @Test
     void the_first_seed_may_be_this_node_under_another_name() {
         seeds.configure(List.of("localhost:7800"), Map.of());
-        seeds.newRound();
+        seeds.newRound(0);
         seeds.refused("localhost:7800", ConnectFailure.SELF, "this node");
 
         assertTrue(seeds.isFirst());
@@ -29,7 +31,7 @@ class SeedsTest {
     @Test
     void a_node_that_has_told_another_one_that_it_founds_nothing_waits_for_the_next_round() {
         seeds.configure(List.of("127.0.0.1:7800", "b:7800"), Map.of());
-        seeds.newRound();
+        seeds.newRound(0);
         seeds.refused("b:7800", ConnectFailure.SILENT, "no route");
         assertEquals(false, haveAllAnswered());
         assertEquals(false, seeds.mayFound());
@@ -37,7 +39,7 @@ class SeedsTest {
         seeds.refused("b:7800", ConnectFailure.NOBODY, "");
         assertEquals(false, haveAllAnswered());
 
-        seeds.newRound();
+        seeds.newRound(0);
         seeds.refused("b:7800", ConnectFailure.NOBODY, "");
         assertEquals(true, haveAllAnswered());
     }
@@ -51,7 +53,7 @@ class SeedsTest {
                 .toList();
         gone.forEach(seeds::addCandidate);
         for (int round = 0; round < 10; round++) {
-            seeds.newRound();
+            seeds.newRound(0);
             gone.forEach(address -> seeds.refused(address, ConnectFailure.NOBODY, ""));
         }
 
@@ -63,16 +65,44 @@ class SeedsTest {
     @Test
     void last_survivor_gives_up_a_silent_address_but_not_a_node_that_denies_access() {
         assertEquals(Unheard.NOBODY, unheardUnderLastSurvivor(ConnectFailure.SILENT));
-        assertEquals(
-                new Unheard(Set.of("b"), Set.of(Unheard.Doubt.SILENT_SEED)),
-                unheardUnderLastSurvivor(ConnectFailure.DENIED));
+        assertEquals(WAITS_FOR_B, unheardUnderLastSurvivor(ConnectFailure.DENIED));
     }
 
     private static Unheard unheardUnderLastSurvivor(ConnectFailure failure) {
-        Seeds lookedUp = new Seeds(() -> List.of("a:7800"), "a", 1, View.Policy.LAST_SURVIVOR);
+        return search(lastSurvivor(), failure, 0, 10_000);
+    }
+
+    /** Without a route, each attempt fails at once. */
+    @Test
+    void last_survivor_does_not_give_up_an_address_after_many_quick_rounds() {
+        Seeds lookedUp = lastSurvivor();
+        assertEquals(WAITS_FOR_B, search(lookedUp, ConnectFailure.SILENT, 0, 7_000));
+        assertEquals(Unheard.NOBODY, search(lookedUp, ConnectFailure.SILENT, 7_000, 10_000));
+    }
+
+    @Test
+    void rounds_in_which_a_node_has_denied_access_do_not_count_as_silence() {
+        Seeds lookedUp = lastSurvivor();
+        search(lookedUp, ConnectFailure.DENIED, 0, 20_000);
+        assertEquals(WAITS_FOR_B, search(lookedUp, ConnectFailure.SILENT, 20_000, 22_000));
+    }
+
+    @Test
+    void last_survivor_does_not_give_up_a_former_member_that_is_listed_and_denies_access() {
+        Seeds lookedUp = lastSurvivor();
+        lookedUp.addCandidate("b:7800");
+        assertEquals(WAITS_FOR_B, search(lookedUp, ConnectFailure.DENIED, 0, 20_000));
+    }
+
+    private static Seeds lastSurvivor() {
+        return new Seeds(() -> List.of("a:7800"), "a", 1, View.Policy.LAST_SURVIVOR);
+    }
+
+    /** Ten rounds a second, in which b fails in the same way. */
+    private static Unheard search(Seeds lookedUp, ConnectFailure failure, long fromMillis, long untilMillis) {
         lookedUp.configure(List.of("a:7800", "b:7800"), Map.of());
-        for (int round = 0; round < 10; round++) {
-            lookedUp.newRound();
+        for (long millis = fromMillis; millis < untilMillis; millis += 100) {
+            lookedUp.newRound(millis * 1_000_000);
             lookedUp.refused("b:7800", failure, "");
         }
         return lookedUp.unheard(Set.of("b"), Set.of());
