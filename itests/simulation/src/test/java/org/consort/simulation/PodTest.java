@@ -62,8 +62,10 @@ class PodTest {
     void under_the_default_policy_a_first_start_waits_for_a_dead_address_and_names_the_remedy() {
         settings = DEFAULT_POLICY;
         startBesideDeadAddress();
-        String detail = group("a").stateDetail();
-        assertTrue(detail.matches(".*waits for sim-dead\\. .*delete its pod.*"), detail);
+        for (String name : List.of("a", "b", "c")) {
+            String detail = group(name).stateDetail();
+            assertTrue(detail.matches(".*waits for sim-dead\\. .*delete its pod.*"), detail);
+        }
 
         list("a", "b", "c");
         pass(15);
@@ -139,6 +141,29 @@ class PodTest {
         assertTrue(
                 group("shop-0").stateDetail().contains("waits for shop-2"),
                 group("shop-0").stateDetail());
+    }
+
+    /** The pod that is left stays ready, so an operator looks at the new pods first. */
+    @Test
+    void pods_that_replace_two_lost_volumes_say_that_the_group_is_blocked() {
+        settings = Contract.CONSISTENT.settings;
+        list("shop-0", "shop-1", "shop-2");
+        start("shop-0", "shop-1", "shop-2");
+        pass(20);
+        for (String name : List.of("shop-0", "shop-1")) {
+            site.machine(name).kill(true);
+            site.machine(name).moveLogAway();
+        }
+        start("shop-0", "shop-1");
+        pass(40);
+        String detail = group("shop-0").stateDetail();
+        assertTrue(detail.matches(".*too few of the voters .*force the group.*"), detail);
+
+        ask("shop-2", group -> group.changeStack(group.stack(), Force.IF_BLOCKED))
+                .orThrow();
+        pass(10);
+        assertTogether("shop-0", "shop-1", "shop-2");
+        assertEquals(3, group("shop-0").status().voters().size());
     }
 
     @Test

@@ -72,15 +72,22 @@ public final class AdmissionPolicy implements MembershipListener {
         if (context.isEjected()) {
             return Optional.of(context.self() + " is leaving, " + context.ejection());
         }
-        if (!state.stalled().isEmpty()) {
-            return Optional.of(
-                    "the group can't continue now: " + context.status().stateDetail());
+        if (blockage().isPresent()) {
+            return blockage();
         }
         if (state.isEpochEnding()) {
             // Between the entry that decided the change and the next epoch, the current state belongs to neither epoch.
             return Optional.of("the group's stack is changing");
         }
         return state.missingModel();
+    }
+
+    /** Why the group is blocked; empty if it is not. */
+    Optional<String> blockage() {
+        return state.stalled().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "the group can't continue now: " + context.status().stateDetail());
     }
 
     @Override

@@ -169,7 +169,12 @@ public final class Sponsor implements MembershipListener {
             return renew("the group knows a later incarnation of this node, whose clock was set back", earlier.get());
         }
         if (earlier.isPresent()) {
-            return respond(Verdict.WAIT, "the group has not yet removed an earlier incarnation of '" + id.name() + "'");
+            // A blocked group removes nobody, and the joiner's operator needs to know why.
+            return respond(
+                    Verdict.WAIT,
+                    admission
+                            .blockage()
+                            .orElse("the group has not yet removed an earlier incarnation of '" + id.name() + "'"));
         }
         return acceptOrDelay(request, nowNanos);
     }
