@@ -2,6 +2,7 @@ package org.consort.launcher.cli;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,13 +105,21 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
                 .filter(Files::isSymbolicLink);
     }
 
-    /** Throws if a restart would lose a group's state. Returns whether the container is healthy. */
+    /** Throws if a restart could lose a group's state. Returns whether the container is healthy. */
     private boolean checkRestart(Path checked) throws IOException {
         ByteArrayOutputStream status = new ByteArrayOutputStream();
         boolean isHealthy = false;
         try {
             isHealthy = new AdminSocket(checked).status("--json --local", Duration.ZERO, status) == 0;
         } catch (IOException | CommandException e) {
+            // A container that has not opened its socket is still starting, and may be stuck in a broken version.
+            if (!(e instanceof ConnectException) && !line.has("--force")) {
+                throw new IOException(
+                        "cannot check whether the node in " + checked + " has the only copy of its group's state."
+                                + " Try again, or use --force to upgrade without the check. The reason: "
+                                + e.getMessage(),
+                        e);
+            }
             System.err.println("consort: " + e.getMessage());
         }
         if (!line.has("--force") && status.toString(StandardCharsets.UTF_8).contains("\"lastCopy\":true")) {

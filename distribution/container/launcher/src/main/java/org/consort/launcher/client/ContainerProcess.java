@@ -155,7 +155,10 @@ public final class ContainerProcess {
             throw new IOException(home + " belongs to another user: only its owner can reach the container");
         }
         Path file = home.resolve("run/consort.pid");
-        String pid = Files.isReadable(file) ? Files.readString(file).trim() : "";
+        // The home may be another user's, and reading a named pipe would block.
+        String pid = Files.isRegularFile(file) && Files.isReadable(file)
+                ? Files.readString(file).trim()
+                : "";
         return pid.matches("\\d{1,18}")
                 ? ProcessHandle.of(Long.parseLong(pid))
                         .filter(process -> isAlive(process.pid()) && isContainer(process, home))

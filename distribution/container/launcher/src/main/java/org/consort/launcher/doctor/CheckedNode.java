@@ -42,10 +42,7 @@ record CheckedNode(
             List<String> seeds = configuredSeeds(settings);
             // The check of the settings reports invalid seeds.
             List<String> valid = SeedSources.syntaxError(seeds).isEmpty() ? seeds : List.of();
-            return new Group(
-                    file,
-                    settings,
-                    Discovery.find(valid, List.of(), JvmEnvironment::resolve));
+            return new Group(file, settings, Discovery.find(valid, List.of(), JvmEnvironment::resolve));
         }
 
         String name() {
