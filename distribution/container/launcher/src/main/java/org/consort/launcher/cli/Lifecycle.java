@@ -175,7 +175,7 @@ record Lifecycle(Path base, Path home) {
     /** Whether the container accepts commands, or this user can't find that out. */
     private boolean isStartDecided() {
         try {
-            return ContainerProcess.in(home).isPresent() && Files.exists(new AdminSocket(home).file());
+            return ContainerProcess.in(home).isPresent() && new AdminSocket(home).isListening();
         } catch (IOException e) {
             // The caller's next look at the container reports the same error.
             return true;

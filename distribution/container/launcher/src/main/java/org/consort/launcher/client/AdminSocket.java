@@ -57,6 +57,16 @@ public record AdminSocket(Path home) implements Endpoint {
         return home.resolve("run/shell.sock");
     }
 
+    /** Whether a process listens on the {@link #file}. */
+    public boolean isListening() {
+        try {
+            connect().close();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     @Override
     public int exchange(Request request, OutputStream out) throws IOException {
         Duration timeout = request.timeout().orElse(Duration.ofSeconds(30));
