@@ -114,10 +114,10 @@ class GroupClientTest {
         GroupClient client = new GroupClient(group, "bundle shop");
         Registration candidate = LeaderElection.of(client.group(), "e").run(lease -> events.add("leads"));
         assertEquals("leads", Caller.next(events));
-        assertTrue(ConsortNode.moduleRemoving(group, factory).join());
+        assertTrue(ConsortNode.releaseModule(group, factory).join());
         candidate.close();
         client.close().join();
-        assertTrue(ConsortNode.moduleAdded(group, factory).join());
+        assertTrue(ConsortNode.reconcileModules(group).join());
         Caller.awaitLocks(group, 0);
         Caller.awaitAt(group, () -> LeaderElection.of(group, "e").leader().isEmpty());
     }

@@ -97,8 +97,10 @@ final class EmbeddedContainer implements AutoCloseable {
     }
 
     /** Installs and starts a bundle of the test's own. */
-    void add(Path jar) throws BundleException {
-        framework.getBundleContext().installBundle("file:" + jar).start();
+    Bundle add(Path jar) throws BundleException {
+        Bundle bundle = framework.getBundleContext().installBundle("file:" + jar);
+        bundle.start();
+        return bundle;
     }
 
     /** The bundle of this symbolic name; there has to be one. */

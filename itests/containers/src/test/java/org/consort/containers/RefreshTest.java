@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consort.processes.Await;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.osgi.framework.Bundle;
 
 /** A group in memory keeps its data when a bundle is refreshed at all its members at once. */
 class RefreshTest extends ContainerFixture {
@@ -28,6 +30,31 @@ class RefreshTest extends ContainerFixture {
     void a_sole_member_keeps_its_data_when_all_of_consort_is_refreshed() throws Exception {
         start("a");
         refresh("consort-api");
+    }
+
+    @Test
+    @Tag("full")
+    void a_member_uses_the_highest_version_that_is_active() throws Exception {
+        start("a");
+        EmbeddedContainer member = members.get(0);
+        member.shell("consort:db put stock chairs twelve");
+        for (String name : List.of("consort-tcp", "consort-ring", "consort-database")) {
+            Bundle older = member.bundle(name);
+            Bundle newer = member.add(
+                    Jars.with(Jars.of(name), folder.resolve(name + ".jar"), Map.of("Bundle-Version", "0.9.1")));
+            if (name.equals("consort-tcp")) {
+                member.awaitOutput(STATUS, "is used by version 0.9.1");
+            }
+            member.awaitOutput("consort:db put stock lamps one", "REVISION");
+            newer.stop();
+            member.awaitOutput("consort:db put stock lamps two", "REVISION");
+            newer.start();
+            older.uninstall();
+            member.awaitOutput("consort:db put stock lamps three", "REVISION");
+        }
+
+        member.awaitOutput("consort:db get stock chairs", "twelve");
+        assertFalse(member.log().contains("rejoining"), member::log);
     }
 
     @Test

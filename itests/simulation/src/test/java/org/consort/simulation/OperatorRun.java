@@ -75,11 +75,13 @@ final class OperatorRun {
         /** Only in a run with a service. */
         RELEASE,
         /** Only in a run with security. */
-        SECURE
+        SECURE,
+        /** Only on request, because it leaves other tasks without the modules that they expect. */
+        SHUFFLE_MODULES
     }
 
     private static final List<Task> GROUP_TASKS =
-            List.copyOf(EnumSet.complementOf(EnumSet.of(Task.RELEASE, Task.SECURE)));
+            List.copyOf(EnumSet.complementOf(EnumSet.of(Task.RELEASE, Task.SECURE, Task.SHUFFLE_MODULES)));
 
     /** Where they do it. */
     private enum Scope {
@@ -254,6 +256,7 @@ final class OperatorRun {
             case CORRECT_PROTOCOL -> correctProtocol();
             case RELEASE -> release(service.orElseThrow(), scope);
             case SECURE -> security.orElseThrow().change(roster);
+            case SHUFFLE_MODULES -> shuffleModules();
         }
     }
 
@@ -362,6 +365,30 @@ final class OperatorRun {
         ask(any(), group -> group.changeStack(wanted));
         heal();
         stack = group(any()).stack();
+    }
+
+    private void shuffleModules() {
+        maybeInjectFault();
+        List<ProtocolStack> stacks = List.of(RING, RING, QUORUM, QUORUM, DURABLE);
+        // As in switchStack, nothing interrupts a change that gives up the log: see ADR 55.
+        if (policy != View.Policy.MAJORITY || isDurable()) {
+            stacks = List.of(stack.with("window.bytes", String.valueOf(random.between(2, 9) << 20)));
+        }
+        ModuleTasks modules = new ModuleTasks(this, rules, random, roster);
+        modules.shuffle(stacks);
+        pass(Math.max(0, faultsEndNanos - clock.nowNanos()) / VirtualClock.MILLI + 1);
+        await("one group", () -> {
+            modules.installNeeded();
+            return modules.hasAllAnswers() && isTogether() && voters.adjust() && isHealthy();
+        });
+        // The answer may have been that the outcome is unknown.
+        await("the group serves", () -> {
+            modules.installNeeded();
+            return serves(any());
+        });
+        heal();
+        stack = group(any()).stack();
+        modules.check(stack);
     }
 
     private void restore() {

@@ -20,6 +20,11 @@ class OperatorTest {
         seeds.forEach(seed -> OperatorRun.run(seed, Task.BOOT_FORGOTTEN));
     }
 
+    @FixedSeeds(60)
+    void two_versions_of_each_module_come_and_go_in_any_order(Seeds.Chunk seeds) {
+        seeds.forEach(seed -> OperatorRun.run(seed, Task.SHUFFLE_MODULES, Task.SHUFFLE_MODULES));
+    }
+
     @Test
     void a_process_stalls_for_longer_than_its_transport_may_be_away() {
         OperatorRun.run(9855);

@@ -16,7 +16,6 @@ import java.util.stream.LongStream;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.View;
-import org.consort.host.ConsortNode;
 import org.consort.quorum.QuorumFactory;
 import org.consort.simulation.VersionedModel.Flaw;
 import org.consort.spi.model.ModelFactory;
@@ -272,13 +271,13 @@ class VersionLevelsTest {
         }
 
         Scenario remove(String node) {
-            return then(() -> ConsortNode.moduleRemoving(group(node), models.get(node)));
+            return then(() -> processes.get(node).uninstall(models.get(node)));
         }
 
         Scenario add(String node, int minor) {
             return then(() -> {
                 builds.put(node, minor);
-                ConsortNode.moduleAdded(group(node), models(node).get(0));
+                processes.get(node).install(models(node).get(0));
             });
         }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Member;
@@ -101,6 +102,19 @@ public final class ConsortNode implements Node {
 
     @Override
     public Group join(GroupSettings group, ModelFactory... own) {
+        return join(group, () -> request(group, Optional.of(protocol(group, modules)), own));
+    }
+
+    /**
+     * Like {@link #join}, but the protocol in the settings need not be installed, because the group may have another
+     * protocol by now. Without that protocol, this node does not found the group. The modules must be
+     * {@linkplain ModuleRegistry#isDynamic dynamic}.
+     */
+    public Group joinWithAnyProtocol(GroupSettings group) {
+        return join(group, () -> request(group, modules.protocol(group.protocol())));
+    }
+
+    private Group join(GroupSettings group, Supplier<Request> checked) {
         HostedGroup hosted;
         synchronized (groups) {
             if (closed) {
@@ -112,10 +126,10 @@ public final class ConsortNode implements Node {
                     .isPresent()) {
                 throw new IllegalStateException("node " + name() + " is already a member of group " + group.name());
             }
-            Request request = request(group, own);
+            Request request = checked.get();
             NodeMemory.GroupMemory part = memory.open();
             try {
-                hosted = new HostedGroup(context(request, part), this::left);
+                hosted = new HostedGroup(context(request, part), request.models(), this::left);
             } catch (RuntimeException | Error e) {
                 part.close();
                 throw e;
@@ -134,7 +148,7 @@ public final class ConsortNode implements Node {
      *     group
      */
     public void validate(GroupSettings next, Group group) {
-        Request request = request(next);
+        Request request = request(next, Optional.of(protocol(next, modules)));
         Settings all = new Settings("group " + next.name(), next.settings());
         request.models().forEach(model -> model.create(all.under(model.name()), group));
         for (VersionLevel used : group.status().versions()) {
@@ -147,12 +161,13 @@ public final class ConsortNode implements Node {
         }
     }
 
-    private Request request(GroupSettings group, ModelFactory... own) {
-        ProtocolFactory protocol = protocol(group, modules);
+    private Request request(GroupSettings group, Optional<ProtocolFactory> protocol, ModelFactory... own) {
         List<ModelFactory> models = models(group, own);
-        HostSettings checked = HostSettings.of(group, prefixes(models));
-        checkProtocol(group, checked, protocol);
-        StackValidator.checkStorage(protocol, protocolSettings(group), environment);
+        HostSettings checked = HostSettings.of(group, prefixes(group, own));
+        protocol.ifPresent(factory -> {
+            checkProtocol(group, checked, factory);
+            StackValidator.checkStorage(factory, protocolSettings(group), environment);
+        });
         GroupCounters counters = new GroupCounters();
         GroupSecurity security =
                 GroupSecurity.read(group.name(), checked.security(), () -> counters.add(Count.FRAMES_FORGED));
@@ -161,7 +176,7 @@ public final class ConsortNode implements Node {
         security.refusal(group.transport(), transport).ifPresent(why -> {
             throw new IllegalArgumentException("group " + group.name() + ": " + why);
         });
-        return new Request(group, checked, models, new Protection(counters, security));
+        return new Request(group, checked, models, List.of(own), new Protection(counters, security));
     }
 
     /**
@@ -195,7 +210,11 @@ public final class ConsortNode implements Node {
 
     /** A request to join a group, with the group's checked settings and its models. */
     private record Request(
-            GroupSettings group, HostSettings checked, List<ModelFactory> models, Protection protection) {}
+            GroupSettings group,
+            HostSettings checked,
+            List<ModelFactory> models,
+            List<ModelFactory> own,
+            Protection protection) {}
 
     /** A group's security, and the counters that it reports to. */
     private record Protection(GroupCounters counters, GroupSecurity security) {}
@@ -228,7 +247,7 @@ public final class ConsortNode implements Node {
                 request.checked(),
                 request.group(),
                 environment,
-                new GroupModules(modules, request.models(), request.protection().security()),
+                new GroupModules(modules, request.own(), request.protection().security()),
                 executors,
                 environment.disk(group),
                 request.protection().counters(),
@@ -245,8 +264,8 @@ public final class ConsortNode implements Node {
 
     private List<ModelFactory> models(GroupSettings group, ModelFactory... own) {
         Map<String, ModelFactory> all = new TreeMap<>();
-        modules.abstractions().forEach(factory -> all.put(factory.name(), factory));
-        HostSettings asked = HostSettings.of(group, prefixes(new ArrayList<>(all.values()), own));
+        modules.abstractions().forEach(factory -> all.putIfAbsent(factory.name(), factory));
+        HostSettings asked = HostSettings.of(group, prefixes(group, own));
         if (!asked.abstractions().isEmpty()) {
             for (String name : asked.abstractions()) {
                 if (!all.containsKey(name)) {
@@ -262,11 +281,11 @@ public final class ConsortNode implements Node {
         return sorted;
     }
 
-    private List<String> prefixes(List<ModelFactory> models, ModelFactory... more) {
+    private List<String> prefixes(GroupSettings group, ModelFactory... own) {
         List<String> prefixes = new ArrayList<>(modules.protocolTypes());
         modules.abstractions().forEach(factory -> prefixes.add(factory.name()));
-        models.forEach(factory -> prefixes.add(factory.name()));
-        Arrays.stream(more).forEach(factory -> prefixes.add(factory.name()));
+        prefixes.add(group.protocol());
+        Arrays.stream(own).forEach(factory -> prefixes.add(factory.name()));
         return prefixes;
     }
 
@@ -364,27 +383,23 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * A module that a group uses is about to be removed, and another version may follow. When the returned future
-     * completes with true, the group keeps nothing of the old version.
+     * Moves a group to the preferred versions of the modules that are installed now. Call it after every change of the
+     * registry. It does not block, and needless calls do no harm.
      *
-     * @return true when the module may be removed; false if the node has to leave the group first
+     * @return false if the group can't continue in place, so that the node has to leave the group and join it again
      */
-    public static CompletableFuture<Boolean> moduleRemoving(Group group, Object module) {
-        return group instanceof HostedGroup hosted
-                ? hosted.updates().moduleRemoving(module)
-                : CompletableFuture.completedFuture(false);
+    public static CompletableFuture<Boolean> reconcileModules(Group group) {
+        return ((HostedGroup) group).updates().reconcile();
     }
 
     /**
-     * A module was added. It is new, or the group has been waiting for it since {@link #moduleRemoving}.
+     * Takes the first half of {@link #reconcileModules}, for a caller that must not stop a bundle while the group uses
+     * its classes. The module must have been removed from the registry, or be a model that was passed to {@link #join}.
      *
-     * @return false if the group can't continue with it in place, so that the node has to leave the group and join it
-     *     again
+     * @return true when the group keeps nothing of the module; false if the node has to leave the group first
      */
-    public static CompletableFuture<Boolean> moduleAdded(Group group, Object module) {
-        return group instanceof HostedGroup hosted
-                ? hosted.updates().moduleAdded(module)
-                : CompletableFuture.completedFuture(true);
+    public static CompletableFuture<Boolean> releaseModule(Group group, Object module) {
+        return ((HostedGroup) group).updates().release(module);
     }
 
     /**

@@ -54,12 +54,14 @@ import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.context.GroupStatus;
 import org.consort.host.kernel.context.RejoinBackoff;
 import org.consort.host.kernel.models.GroupModels;
+import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.member.LocalMember;
 import org.consort.host.member.MemberChannelHandler;
 import org.consort.spi.Blocking;
 import org.consort.spi.Settings;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.transport.Transport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,9 +113,10 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     /**
      * Creates a group that does nothing until {@link #begin}.
      *
+     * @param factories the models that the group starts with
      * @throws IllegalArgumentException if a model refuses its settings
      */
-    HostedGroup(GroupContext groupContext, Consumer<HostedGroup> whenLeft) {
+    HostedGroup(GroupContext groupContext, List<ModelFactory> factories, Consumer<HostedGroup> whenLeft) {
         this.groupContext = groupContext;
         this.status = groupContext.status();
         this.rescue = new StateRescue(groupContext);
@@ -130,7 +133,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         this.seeds = groupContext.requestedSettings().seeds();
         try {
             this.models = GroupModels.of(
-                    groupContext.modules().takeAbstractions(),
+                    factories,
                     new Settings(
                             "group " + name(), groupContext.requestedSettings().settings()),
                     this);
@@ -149,6 +152,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         groupContext
                 .modules()
                 .protocol(groupContext.requestedSettings().protocol())
+                .filter(factory -> !(factory instanceof ProtocolStandIn))
                 .ifPresent(factory -> JvmWarmup.start(factory, groupContext.environment()));
         if (JoinReminder.isNeeded()) {
             new JoinReminder(this, groupContext.environment(), System.err).begin();
@@ -182,7 +186,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
             end("left before joining");
             return;
         }
-        if (updates.delayStart(() -> openMember(learned))) {
+        if (updates.delayStart(seeds, () -> openMember(learned))) {
             return;
         }
         String on = status.transport();

@@ -106,12 +106,11 @@ class AddedModelTest {
         cluster.startAll("a", "b");
         MemberId self = cluster.group("b").self();
         install("a", "b");
-        assertTrue(cluster.replaced(ConsortNode.moduleRemoving(cluster.group("b"), LATE)));
+        assertTrue(cluster.uninstall("b", LATE));
         assertTrue(late("b").stopped);
-        assertTrue(cluster.replaced(
-                ConsortNode.moduleAdded(cluster.group("b"), new Factory("late", Object.class, () -> {
-                    throw new NoClassDefFoundError("planted");
-                }))));
+        assertTrue(cluster.install("b", new Factory("late", Object.class, () -> {
+            throw new NoClassDefFoundError("planted");
+        })));
         says(raise("a"), "b does not have model 'late'");
         add("b");
         assertEquals(self, cluster.group("b").self());
@@ -123,7 +122,7 @@ class AddedModelTest {
         MemberId self = cluster.group("b").self();
         install("a", "b");
         var raised = raise("a");
-        assertTrue(cluster.replaced(ConsortNode.moduleRemoving(cluster.group("b"), LATE)));
+        assertTrue(cluster.uninstall("b", LATE));
         says(raised, "module=late, level=0");
         says(late("a").add("one"), "Done");
         install("b");
@@ -152,7 +151,7 @@ class AddedModelTest {
         cluster.network.latencyNanos = 2_500_000_000L;
         var raised = raise("a");
         cluster.network.run(20);
-        assertTrue(cluster.replaced(ConsortNode.moduleRemoving(cluster.group("b"), LATE)));
+        assertTrue(cluster.uninstall("b", LATE));
         cluster.network.run(10_000);
         cluster.network.latencyNanos = usual;
         says(raised, "Done");
@@ -277,7 +276,7 @@ class AddedModelTest {
 
     private void install(String... names) {
         for (String name : names) {
-            assertTrue(cluster.replaced(ConsortNode.moduleAdded(cluster.group(name), LATE)));
+            assertTrue(cluster.install(name, LATE));
         }
         cluster.network.run(20);
     }

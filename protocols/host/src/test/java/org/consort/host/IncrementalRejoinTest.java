@@ -136,12 +136,10 @@ class IncrementalRejoinTest {
         start(true);
         catchUpWithoutAdmission();
         HistoryModel.NodeModel old = model("c");
-        HostedGroup c = (HostedGroup) cluster.group("c");
 
-        assertTrue(cluster.replaced(c.updates()
-                .moduleRemoving(cluster.modules.get("c").abstractions().get(0))));
+        assertTrue(cluster.uninstall("c", cluster.modules.get("c").models.get(0)));
         assertEquals(1, old.written);
-        assertTrue(cluster.replaced(c.updates().moduleAdded(new HistoryModel.Factory())));
+        assertTrue(cluster.install("c", new HistoryModel.Factory()));
         rejoin();
 
         assertEquals(2, count("c", "transfers.incremental.received"));

@@ -24,14 +24,14 @@ class ModelBundleUpdatesTest {
     private final TestCluster cluster = new TestCluster("a", "b", "c");
 
     private boolean take(String name) {
-        return cluster.replaced(ConsortNode.moduleRemoving(
+        return cluster.replaced(ConsortNode.releaseModule(
                 cluster.group(name), cluster.modules.get(name).models.remove(0)));
     }
 
     private boolean bring(String name) {
         ModelFactory next = new HistoryModel.Factory();
         cluster.modules.get(name).models.add(next);
-        return cluster.replaced(ConsortNode.moduleAdded(cluster.group(name), next));
+        return cluster.replaced(ConsortNode.reconcileModules(cluster.group(name)));
     }
 
     private static boolean wasBusy(CompletableFuture<Outcome<ByteBuffer>> outcome) {
@@ -215,7 +215,7 @@ class ModelBundleUpdatesTest {
         cluster.groups.forEach((name, group) -> {
             assertTrue(take(name));
             cluster.modules.get(name).models.add(faulty);
-            ConsortNode.moduleAdded(group, faulty);
+            ConsortNode.reconcileModules(group);
         });
         cluster.network.run(20_000);
         cluster.groups.keySet().forEach(name -> assertTrue(take(name)));

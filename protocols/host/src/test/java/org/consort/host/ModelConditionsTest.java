@@ -113,7 +113,7 @@ class ModelConditionsTest {
         StateMachineContext old = context("b");
         old.raise("part", FAILED);
 
-        cluster.replaced(ConsortNode.moduleRemoving(
+        cluster.replaced(ConsortNode.releaseModule(
                 cluster.group("b"), cluster.modules.get("b").models.remove(0)));
         old.raise("late", FAILED);
 

@@ -171,7 +171,7 @@ class ModelFailureTest {
         Group a = cluster.group("a");
         CompletableFuture<?> row = late("a").add("late row");
         cluster.network.await("the row", row::isDone);
-        assertTrue(cluster.replaced(ConsortNode.moduleRemoving(a, AddedModelTest.LATE)));
+        assertTrue(cluster.uninstall("a", AddedModelTest.LATE));
         // The update's copy of the state ends with the member, and a new thread may start later than that.
         String thread = "a/consort-orders-rescue-" + AddedModelTest.LATE.name();
         cluster.network.hold(thread);

@@ -26,13 +26,13 @@ class ProtocolBundleUpdateTest {
 
     private CompletableFuture<Boolean> begin(String name) {
         ProtocolFactory old = cluster.modules.get(name).protocols.remove(0);
-        return ConsortNode.moduleRemoving(cluster.group(name), old);
+        return ConsortNode.releaseModule(cluster.group(name), old);
     }
 
     private boolean bring(String name) {
         ProtocolFactory next = new Sequencer.Factory();
         cluster.modules.get(name).protocols.add(next);
-        return cluster.replaced(ConsortNode.moduleAdded(cluster.group(name), next));
+        return cluster.replaced(ConsortNode.reconcileModules(cluster.group(name)));
     }
 
     @Test
@@ -148,7 +148,7 @@ class ProtocolBundleUpdateTest {
 
         cluster.network.await("an outcome", changed::isDone);
         assertInstanceOf(Outcome.Done.class, changed.join());
-        CompletableFuture<Boolean> gone = ConsortNode.moduleRemoving(cluster.group("b"), old);
+        CompletableFuture<Boolean> gone = ConsortNode.releaseModule(cluster.group("b"), old);
         assertTrue(cluster.replaced(gone));
         assertTrue(bring("b"));
 

@@ -149,7 +149,7 @@ class ProtocolFailureTest {
         cluster.network.await("the change", changed::isDone);
         for (String name : List.of("a", "b", "c")) {
             cluster.submit("c", "before " + name);
-            assertTrue(cluster.replaced(ConsortNode.moduleRemoving(
+            assertTrue(cluster.replaced(ConsortNode.releaseModule(
                     cluster.group(name), cluster.modules.get(name).models.remove(0))));
         }
         boolean[] isLeaving = {false};
@@ -161,7 +161,7 @@ class ProtocolFailureTest {
         cluster.groups.forEach((name, group) -> {
             ModelFactory next = new HistoryModel.Factory();
             cluster.modules.get(name).models.add(next);
-            cluster.replaced(ConsortNode.moduleAdded(group, next));
+            cluster.replaced(ConsortNode.reconcileModules(group));
         });
 
         assertContinuesWith("sequencer", "before a", "before b", "before c");
@@ -172,7 +172,7 @@ class ProtocolFailureTest {
         cluster.startAll("a");
         cluster.submit("a", "before");
         Group a = cluster.group("a");
-        cluster.replaced(ConsortNode.moduleAdded(a, AddedModelTest.LATE));
+        cluster.install("a", AddedModelTest.LATE);
         ((HistoryModel.NodeModel) a.get(Object.class)).now().misreadsIn = "viewChanged";
         cluster.network.await("the raise", a.raiseVersionLevels()::isDone);
         cluster.network.await("the warning", () -> a.stateDetail().contains("'late' has not started"));
@@ -181,7 +181,7 @@ class ProtocolFailureTest {
         cluster.network.await("advice", () -> a.stateDetail().contains("PROTOCOL --force"));
         assertTrue(force(SOUND).toString().contains("'late'"));
 
-        cluster.replaced(ConsortNode.moduleAdded(a, AddedModelTest.LATE));
+        cluster.install("a", AddedModelTest.LATE);
 
         assertInstanceOf(Outcome.Done.class, force(SOUND));
         assertEquals(List.of("before"), cluster.history("a").entries);
@@ -261,7 +261,7 @@ class ProtocolFailureTest {
         a_group_returns_to_its_previous_protocol("start");
         assertRefused(FAULTY, "Update its bundle");
         fails = (node, method) -> false;
-        cluster.groups.values().forEach(group -> cluster.replaced(ConsortNode.moduleAdded(group, new Faulty())));
+        cluster.groups.keySet().forEach(name -> cluster.install(name, new Faulty()));
         var changed = cluster.group("a").changeStack(FAULTY);
         cluster.network.await("the change", changed::isDone);
         assertContinuesWith("faulty", "before");
@@ -272,7 +272,7 @@ class ProtocolFailureTest {
         foundOnFaulty();
         fails = (node, method) -> true;
         cluster.network.await("advice", () -> cluster.group("a").stateDetail().contains("PROTOCOL --force"));
-        cluster.groups.forEach((name, group) -> assertTrue(cluster.replaced(ConsortNode.moduleRemoving(
+        cluster.groups.forEach((name, group) -> assertTrue(cluster.replaced(ConsortNode.releaseModule(
                 group, cluster.modules.get(name).protocols.remove(1)))));
         cluster.network.run(60_000);
         var forced = (StackChangeResult)

@@ -57,6 +57,24 @@ final class TestCluster {
         return done.join();
     }
 
+    /** Installs a model or protocol as the preferred version, and waits until the group has reconciled. */
+    boolean install(String name, Object module) {
+        if (module instanceof ModelFactory model) {
+            modules.get(name).models.remove(model);
+            modules.get(name).models.add(0, model);
+        } else {
+            modules.get(name).protocols.add(0, (ProtocolFactory) module);
+        }
+        return replaced(ConsortNode.reconcileModules(group(name)));
+    }
+
+    /** Removes a model or protocol, and waits until the group has reconciled. */
+    boolean uninstall(String name, Object module) {
+        modules.get(name).models.remove(module);
+        modules.get(name).protocols.remove(module);
+        return replaced(ConsortNode.reconcileModules(group(name)));
+    }
+
     /** Starts a node of this name at the address of another name. */
     Group start(String name, String at) {
         Map<String, Transport> own = new TreeMap<>();

@@ -3,6 +3,7 @@ package org.consort.host;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.consort.host.kernel.modules.ModuleRegistry;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -23,7 +24,7 @@ final class TestModules implements ModuleRegistry {
 
     @Override
     public Transport transport(String name) {
-        return java.util.Objects.requireNonNull(transports.get(name));
+        return Objects.requireNonNull(transports.get(name));
     }
 
     @Override

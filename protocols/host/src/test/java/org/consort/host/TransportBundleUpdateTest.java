@@ -24,8 +24,8 @@ class TransportBundleUpdateTest {
     private final TestCluster cluster = new TestCluster("a", "b", "c");
 
     private boolean take(String name) {
-        Transport old = cluster.modules.get(name).transport("test");
-        boolean gone = cluster.replaced(ConsortNode.moduleRemoving(cluster.group(name), old));
+        Transport old = cluster.modules.get(name).transports.remove("test");
+        boolean gone = cluster.replaced(ConsortNode.releaseModule(cluster.group(name), old));
         old.close();
         return gone;
     }
@@ -37,7 +37,7 @@ class TransportBundleUpdateTest {
     private boolean bring(String name, String address) {
         Transport next = new TestTransport(cluster.network, "test", address);
         cluster.modules.get(name).transports.put("test", next);
-        return cluster.replaced(ConsortNode.moduleAdded(cluster.group(name), next));
+        return cluster.replaced(ConsortNode.reconcileModules(cluster.group(name)));
     }
 
     /**
@@ -166,6 +166,32 @@ class TransportBundleUpdateTest {
 
     /** Found in containers with the fourth update in a second: it gave up when the timeout of the first one expired. */
     @Test
+    void a_node_without_its_last_transport_asks_the_group_on_the_transport_of_the_seeds() {
+        cluster.transports = List.of("test", "other");
+        cluster.startAll("a", "b", "c");
+        moveTo("other");
+        cluster.awaitTogether("a", "b", "c");
+        Transport old = cluster.modules.get("c").transports.remove("other");
+        assertTrue(cluster.replaced(ConsortNode.releaseModule(cluster.group("c"), old)));
+        old.close();
+        cluster.awaitTogether("a", "b");
+        cluster.network.await(
+                "c's search", () -> cluster.group("c").stateDetail().contains("this node does not have"));
+
+        moveTo("test");
+
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    private void moveTo(String transport) {
+        Group a = cluster.group("a");
+        CompletableFuture<?> moved = a.changeStack(a.stack().over(transport));
+        cluster.network.await("the move", moved::isDone);
+        moved.join();
+        cluster.network.run(1_000);
+    }
+
+    @Test
     void the_timeout_of_an_earlier_update_does_not_end_a_later_one() {
         cluster.startAll("a", "b", "c");
         MemberId before = cluster.group("b").self();
@@ -173,8 +199,8 @@ class TransportBundleUpdateTest {
         assertTrue(bring("b"));
         cluster.network.run(4_500);
         cluster.network.cutBoth("at-b", "at-c");
-        Transport old = cluster.modules.get("b").transport("test");
-        CompletableFuture<Boolean> gone = ConsortNode.moduleRemoving(cluster.group("b"), old);
+        Transport old = cluster.modules.get("b").transports.remove("test");
+        CompletableFuture<Boolean> gone = ConsortNode.releaseModule(cluster.group("b"), old);
         cluster.network.run(1_000);
         cluster.network.heal();
         assertTrue(cluster.replaced(gone));

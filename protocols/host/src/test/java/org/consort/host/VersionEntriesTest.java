@@ -73,9 +73,9 @@ class VersionEntriesTest {
         for (String name : NODES) {
             HistoryModel.Factory next = new HistoryModel.Factory();
             next.wire = new WireVersion(1, 1);
-            cluster.replaced(ConsortNode.moduleRemoving(
+            cluster.replaced(ConsortNode.releaseModule(
                     cluster.group(name), cluster.modules.get(name).models.set(0, next)));
-            cluster.replaced(ConsortNode.moduleAdded(cluster.group(name), next));
+            cluster.replaced(ConsortNode.reconcileModules(cluster.group(name)));
         }
         cluster.network.run(1_000);
     }

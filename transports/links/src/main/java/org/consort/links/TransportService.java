@@ -1,18 +1,24 @@
 package org.consort.links;
 
+import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ManagedConfiguration;
+import org.consort.internal.osgi.PostponedException;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceListener;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
@@ -21,7 +27,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the transport of one configuration open, and registered as a service whose properties contain its name and its
  * address. If a version of the configuration is invalid, or its transport can't open, the previous one keeps running,
- * and {@code status} reports why. Thread-safe.
+ * and {@code status} reports why.
+ *
+ * <p>Two versions of a transport's bundle get the same configuration, but can't share a port. So each publishes a
+ * <em>claim</em>, and only the highest version opens the transport. Thread-safe.
  */
 public final class TransportService implements AutoCloseable {
 
@@ -31,7 +40,20 @@ public final class TransportService implements AutoCloseable {
     private static final String NAME = "name";
 
     private static final String NAME_PROPERTY = "consort.transport.name";
+    private static final String CLAIM_PROPERTY = "consort.transport.claim";
+    private static final String STATE_PROPERTY = "consort.transport.state";
     private static final List<String> ZERO_IS_UNSET = List.of("loops", "handshake.ms");
+
+    private enum Claim {
+        CLOSED,
+        OPEN,
+        WITHDRAWN;
+
+        /** By name, because the other bundle may have its own copy of this class. */
+        boolean isStateOf(ServiceReference<?> claim) {
+            return name().equals(claim.getProperty(STATE_PROPERTY));
+        }
+    }
 
     private record Version(String name, Map<String, String> settings) {
         boolean maySharePortWith(Version other) {
@@ -54,6 +76,9 @@ public final class TransportService implements AutoCloseable {
     private final BundleContext context;
     private final TransportFactory factory;
     private final ManagedConfiguration configuration;
+    private final String pid;
+    private final ServiceRegistration<Object> claim;
+    private final ServiceListener whenClaimsChange;
     private Optional<Running> running = Optional.empty();
     private Optional<Failure> failure = Optional.empty();
 
@@ -66,6 +91,14 @@ public final class TransportService implements AutoCloseable {
         this.context = context;
         this.factory = factory;
         configuration = new ManagedConfiguration(context, properties, this::apply, TransportService::log);
+        pid = String.valueOf(properties.get(Constants.SERVICE_PID));
+        claim = context.registerService(Object.class, new Object(), claimProperties(Claim.CLOSED));
+        whenClaimsChange = event -> {
+            if (isRival(event.getServiceReference())) {
+                configuration.applySoon();
+            }
+        };
+        context.addServiceListener(whenClaimsChange);
         configuration.apply();
     }
 
@@ -77,11 +110,44 @@ public final class TransportService implements AutoCloseable {
     /** Unregisters the transport and closes it, with goodbyes. */
     @Override
     public void close() {
+        context.removeServiceListener(whenClaimsChange);
         configuration.close();
         stop();
+        // Listeners are called before a service is unregistered, and might still find the claim.
+        claim.setProperties(claimProperties(Claim.WITHDRAWN));
+        claim.unregister();
     }
 
     private Optional<String> apply(Map<String, String> given) {
+        List<ServiceReference<Object>> rivals =
+                references(Object.class).filter(this::isRival).toList();
+        Optional<Bundle> higher = rivals.stream()
+                .filter(rival -> !Claim.WITHDRAWN.isStateOf(rival))
+                .map(ServiceReference::getBundle)
+                .filter(other -> other != null
+                        && other.getVersion().compareTo(context.getBundle().getVersion()) > 0)
+                .findFirst();
+        if (higher.isPresent()) {
+            stop();
+            return Optional.of("is used by version " + higher.get().getVersion() + " of "
+                    + higher.get().getSymbolicName());
+        } else if (running.isEmpty() && rivals.stream().anyMatch(rival -> Claim.OPEN.isStateOf(rival))) {
+            throw new PostponedException("an older version of its bundle to close the transport");
+        }
+        return configure(given);
+    }
+
+    /** Whether this is the claim of another bundle for the same configuration. */
+    private boolean isRival(ServiceReference<?> service) {
+        return pid.equals(service.getProperty(CLAIM_PROPERTY))
+                && !context.getBundle().equals(service.getBundle());
+    }
+
+    private Dictionary<String, Object> claimProperties(Claim state) {
+        return FrameworkUtil.asDictionary(Map.of(CLAIM_PROPERTY, pid, STATE_PROPERTY, state.name()));
+    }
+
+    private Optional<String> configure(Map<String, String> given) {
         Map<String, String> settings = withoutUnset(given);
         String name = Optional.ofNullable(settings.remove(NAME)).orElse(factory.type());
         Version next = new Version(name, settings);
@@ -166,10 +232,14 @@ public final class TransportService implements AutoCloseable {
     }
 
     private <T> Optional<ServiceReference<T>> find(Class<T> type, String property, String value) {
+        return references(type)
+                .filter(service -> value.equals(service.getProperty(property)))
+                .findFirst();
+    }
+
+    private <T> Stream<ServiceReference<T>> references(Class<T> type) {
         try {
-            return context.getServiceReferences(type, null).stream()
-                    .filter(service -> value.equals(service.getProperty(property)))
-                    .findFirst();
+            return context.getServiceReferences(type, null).stream();
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException("no filter was given", e);
         }
@@ -183,6 +253,7 @@ public final class TransportService implements AutoCloseable {
                 version.name,
                 "consort.address",
                 transport.address());
+        claim.setProperties(claimProperties(Claim.OPEN));
         running = Optional.of(new Running(
                 version,
                 transport,
@@ -194,6 +265,7 @@ public final class TransportService implements AutoCloseable {
             running = Optional.empty();
             last.service.unregister();
             last.transport.close();
+            claim.setProperties(claimProperties(Claim.CLOSED));
         });
     }
 

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,9 +25,7 @@ import org.consort.spi.Blocking;
 import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.transport.Transport;
-import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.FrameworkUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +42,9 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     private static final Logger LOG = LoggerFactory.getLogger(ConfiguredGroup.class);
     private static final long REPLACE_SECONDS = 8;
     private static final long ORPHAN_SECONDS = 10;
+
+    /** Bundles and their configurations may arrive some seconds after the container has started. */
+    private static final long STACK_SECONDS = 9;
 
     private final BundleContext bundles;
     private final NodeComponent node;
@@ -64,6 +66,9 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
 
     /** A group that can't continue with the new version of a module. */
     private final Set<Group> outdated = ConcurrentHashMap.newKeySet();
+
+    /** Until when the node waits for the modules of the stack that it knows, if one of them is missing. */
+    private OptionalLong stackDueNanos = OptionalLong.empty();
 
     /** When the node leaves, if the configuration was deleted. */
     private volatile long orphanUntilNanos;
@@ -297,16 +302,18 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     private void join(StackRecord with) {
+        boolean isOverdue = isStackOverdue(with);
         // The recorded stack must not take the node from its configured TLS to a transport without it.
         GroupSettings settings = GroupConfiguration.read(
                 lacksConfiguredTls(with.current(), with.configured())
+                                || isOverdue && transportOf(with.current()).isEmpty()
                         ? GroupConfiguration.withTransport(
                                 with.current(), GroupConfiguration.value(with.configured(), "transport"))
                         : with.current());
         GroupServices joined;
         // A module that comes or goes meanwhile has to find the group.
         synchronized (this) {
-            missingModule(settings).ifPresent(module -> {
+            missingModule(settings, isOverdue).ifPresent(module -> {
                 throw new PostponedException(
                         with.differs()
                                 ? module + ". The stack is from " + StackRecord.file(node.data, settings.name())
@@ -315,6 +322,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
             joined = new GroupServices(node.join(settings), settings, bundles, node.clients());
             services = Optional.of(joined);
         }
+        stackDueNanos = OptionalLong.empty();
         inEffect = Optional.of(with);
         seeds = GroupConfiguration.namedSeeds(with.current());
         ConsortNode.onModelsChanged(joined.group, this::retry);
@@ -322,14 +330,32 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         joined.group.listen(this);
     }
 
-    private Optional<String> missingModule(GroupSettings settings) {
+    /**
+     * Whether the node has waited long enough for the protocol or the transport of this stack. It then asks the group,
+     * which may have another stack by now.
+     */
+    private boolean isStackOverdue(StackRecord stack) {
+        String protocol = GroupConfiguration.value(stack.current(), "protocol");
+        if (!node.isStarted()
+                || node.modules().protocol(protocol).isPresent()
+                        && transportOf(stack.current()).isPresent()) {
+            return false;
+        }
+        long now = System.nanoTime();
+        stackDueNanos = OptionalLong.of(stackDueNanos.orElse(now + TimeUnit.SECONDS.toNanos(STACK_SECONDS)));
+        return now - stackDueNanos.getAsLong() >= 0;
+    }
+
+    private Optional<String> missingModule(GroupSettings settings, boolean isStackOverdue) {
         List<String> models = Settings.items(settings.settings().getOrDefault("abstractions", ""));
         if (models.isEmpty() && !node.isStarted()) {
             return Optional.of("the container to start its bundles");
         }
         return missing("model", models, installedModels())
                 .or(() -> missing(
-                        "protocol", List.of(settings.protocol()), node.modules().protocolTypes()))
+                        "protocol",
+                        isStackOverdue ? List.of() : List.of(settings.protocol()),
+                        node.modules().protocolTypes()))
                 .or(() -> missing(
                         "transport",
                         List.of(settings.transport()),
@@ -370,7 +396,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
      * are removed next.
      */
     @Override
-    public void moduleRemoving(Object module) {
+    public void release(Object module) {
         Optional<Group> joined = joined();
         if (joined.isPresent() && (node.isStopping() || !releases(joined.get(), module))) {
             leave("because its module " + module + " is being removed");
@@ -388,7 +414,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
 
     private static boolean releases(Group from, Object module) {
         try {
-            return Blocking.get(ConsortNode.moduleRemoving(from, module), REPLACE_SECONDS, TimeUnit.SECONDS);
+            return Blocking.get(ConsortNode.releaseModule(from, module), REPLACE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -400,31 +426,15 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     @Override
-    public void moduleAdded(Object module) {
-        joined().ifPresentOrElse(group -> add(module, group), this::retry);
-        if (module instanceof Transport) {
-            // The configured transport may have gained or lost TLS.
-            retry();
-        }
-    }
-
-    private void add(Object module, Group group) {
-        Bundle bundle = FrameworkUtil.getBundle(module.getClass());
-        if (module instanceof ModelFactory model
-                && bundle != null
-                && bundle.getLocation().startsWith("feature:" + group.name() + "/")) {
-            LOG.error(
-                    "CONSORT-H610 group={} model={} is not used, because a feature of this group contains it. A node needs its models before it joins: copy the bundle into deploy/",
-                    group.name(),
-                    model.name());
-            return;
-        }
-        ConsortNode.moduleAdded(group, module).thenAccept(inPlace -> {
-            if (!inPlace) {
+    public void modulesChanged() {
+        joined().ifPresent(group -> ConsortNode.reconcileModules(group).thenAccept(isInPlace -> {
+            if (!isInPlace) {
                 outdated.add(group);
             }
             retry();
-        });
+        }));
+        // The node may be waiting for a module, or the configured transport may have gained or lost TLS.
+        retry();
     }
 
     @Override

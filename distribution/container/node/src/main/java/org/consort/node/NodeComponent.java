@@ -168,7 +168,7 @@ public final class NodeComponent {
     }
 
     Group join(GroupSettings settings) {
-        return node.join(settings);
+        return node.joinWithAnyProtocol(settings);
     }
 
     BundleClients clients() {

@@ -1,10 +1,14 @@
 package org.consort.node;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.consort.host.kernel.modules.InstalledProtocol;
 import org.consort.host.kernel.modules.ModuleRegistry;
 import org.consort.spi.model.ModelFactory;
@@ -12,29 +16,36 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.Version;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The modules that the container currently has as services. Thread-safe. */
+/**
+ * The modules that the container currently has as services. Of several modules with the same name, it prefers the
+ * module whose bundle has the highest version, and then the oldest service. Thread-safe.
+ */
 final class ServiceModuleRegistry implements ModuleRegistry {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServiceModuleRegistry.class);
+    private static final Pattern FEATURE_LOCATION = Pattern.compile("feature:([^/]*)/.*");
 
-    /** Is notified when a module was added, and when one is about to be removed. */
     interface Watcher {
         /** Something changed that groups may be waiting for. */
         void retry();
 
-        /** This module was added. */
-        void moduleAdded(Object module);
+        /** The installed modules have changed. */
+        void modulesChanged();
 
-        /** This module instance is removed as soon as the call returns. */
-        void moduleRemoving(Object module);
+        /** This module is no longer installed, and its bundle may stop as soon as the call returns. */
+        void release(Object module);
     }
 
-    private final Map<String, Transport> transports = new TreeMap<>();
-    private final List<ProtocolFactory> protocols = new ArrayList<>();
-    private final List<ModelFactory> abstractions = new ArrayList<>();
+    /** @param module the service, or a wrapper of it */
+    private record Installed(Object service, Object module, String name, Version version) {}
+
+    /** In the order of preference. */
+    private final List<Installed> installed = new ArrayList<>();
+
     private final CopyOnWriteArrayList<Watcher> watchers = new CopyOnWriteArrayList<>();
 
     void watch(Watcher watcher) {
@@ -45,20 +56,17 @@ final class ServiceModuleRegistry implements ModuleRegistry {
         watchers.remove(watcher);
     }
 
-    /** Adds a transport; of two with the same name, the first is used. */
     void add(String name, Transport transport) {
-        synchronized (this) {
-            Transport first = transports.putIfAbsent(name, transport);
-            if (first != null) {
-                LOG.error(
-                        "CONSORT-H704 transport={} two transports have this name, at {} and {}: the second is"
-                                + " not used; give it another 'name'",
-                        name,
-                        first.address(),
-                        transport.address());
-            }
+        Transport other = openTransports().get(name);
+        if (other != null) {
+            LOG.error(
+                    "CONSORT-H704 transport={} two transports have this name, at {} and {}, and only one is used:"
+                            + " give one of them another 'name'",
+                    name,
+                    other.address(),
+                    transport.address());
         }
-        watchers.forEach(watcher -> watcher.moduleAdded(transport));
+        add(transport, transport, name);
     }
 
     void add(ProtocolFactory service) {
@@ -69,31 +77,42 @@ final class ServiceModuleRegistry implements ModuleRegistry {
             LOG.error("CONSORT-H119 the protocol of {} has failed, and is not used", origin(service), e);
             return;
         }
-        synchronized (this) {
-            protocols.add(protocol);
-        }
-        watchers.forEach(watcher -> watcher.moduleAdded(protocol));
+        add(service, protocol, protocol.type());
     }
 
-    void add(ModelFactory abstraction) {
-        synchronized (this) {
-            abstractions.add(abstraction);
+    void add(ModelFactory model) {
+        Matcher feature = FEATURE_LOCATION.matcher(
+                bundleOf(model).map(Bundle::getLocation).orElse(""));
+        if (feature.matches()) {
+            LOG.error(
+                    "CONSORT-H610 group={} model={} is not used, because a feature of this group contains it. A node needs its models before it joins: copy the bundle into deploy/",
+                    feature.group(1),
+                    model.name());
+        } else {
+            add(model, model, model.name());
         }
-        watchers.forEach(watcher -> watcher.moduleAdded(abstraction));
     }
 
+    private void add(Object service, Object module, String name) {
+        Version version = bundleOf(service).map(Bundle::getVersion).orElse(Version.emptyVersion);
+        synchronized (this) {
+            installed.add(new Installed(service, module, name, version));
+            installed.sort(Comparator.comparing(Installed::version).reversed());
+        }
+        watchers.forEach(Watcher::modulesChanged);
+    }
+
+    /** Returns when no group uses the module any more. */
     void remove(Object service) {
-        Object module = protocols().stream()
-                .filter(protocol -> InstalledProtocol.unwrap(protocol) == service)
-                .findFirst()
-                .map(Object.class::cast)
-                .orElse(service);
+        List<Installed> removed;
         synchronized (this) {
-            transports.values().remove(module);
-            protocols.remove(module);
-            abstractions.remove(module);
+            removed = installed.stream().filter(each -> each.service == service).toList();
+            installed.removeIf(each -> each.service == service);
         }
-        watchers.forEach(watcher -> watcher.moduleRemoving(module));
+        for (Watcher watcher : watchers) {
+            removed.forEach(each -> watcher.release(each.module));
+            watcher.modulesChanged();
+        }
     }
 
     /** Something other than the modules changed that groups may be waiting for. */
@@ -102,12 +121,18 @@ final class ServiceModuleRegistry implements ModuleRegistry {
     }
 
     @Override
-    public synchronized boolean hasTransport(String name) {
-        return transports.containsKey(name);
+    public boolean isDynamic() {
+        return true;
     }
 
     @Override
-    public synchronized Transport transport(String name) {
+    public boolean hasTransport(String name) {
+        return openTransports().containsKey(name);
+    }
+
+    @Override
+    public Transport transport(String name) {
+        Map<String, Transport> transports = openTransports();
         Transport transport = transports.get(name);
         if (transport == null) {
             throw new IllegalArgumentException("there is no transport '" + name + "'; the available transports are "
@@ -117,25 +142,36 @@ final class ServiceModuleRegistry implements ModuleRegistry {
     }
 
     @Override
-    public synchronized Map<String, Transport> openTransports() {
-        return Map.copyOf(transports);
+    public Map<String, Transport> openTransports() {
+        return preferred(Transport.class);
     }
 
     @Override
-    public synchronized List<ProtocolFactory> protocols() {
-        return List.copyOf(protocols);
+    public List<ProtocolFactory> protocols() {
+        return List.copyOf(preferred(ProtocolFactory.class).values());
     }
 
     @Override
-    public synchronized List<ModelFactory> abstractions() {
-        return List.copyOf(abstractions);
+    public List<ModelFactory> abstractions() {
+        return List.copyOf(preferred(ModelFactory.class).values());
+    }
+
+    private synchronized <T> Map<String, T> preferred(Class<T> kind) {
+        Map<String, T> byName = new TreeMap<>();
+        installed.stream()
+                .filter(each -> kind.isInstance(each.module))
+                .forEach(each -> byName.putIfAbsent(each.name, kind.cast(each.module)));
+        return byName;
+    }
+
+    private static Optional<Bundle> bundleOf(Object module) {
+        return Optional.ofNullable(FrameworkUtil.getBundle(module.getClass()));
     }
 
     private static String origin(Object module) {
-        Bundle bundle = FrameworkUtil.getBundle(module.getClass());
-        return bundle == null
-                ? "class " + module.getClass().getName()
-                : "bundle " + bundle.getSymbolicName() + " " + bundle.getVersion();
+        return bundleOf(module)
+                .map(bundle -> "bundle " + bundle.getSymbolicName() + " " + bundle.getVersion())
+                .orElse("class " + module.getClass().getName());
     }
 
     @Override

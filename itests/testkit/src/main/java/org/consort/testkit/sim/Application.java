@@ -130,6 +130,16 @@ public interface Application {
             injector.inject(new Fault.Kill(name(), false, Fault.DiskFate.KEPT, restartMillis));
         }
 
+        /** Installs a model in this process, as a container would. A version that is installed already is preferred. */
+        public void install(ModelFactory model) {
+            node.modules().install(model);
+        }
+
+        /** Removes a model from this process. */
+        public void uninstall(ModelFactory model) {
+            node.modules().uninstall(model);
+        }
+
         /** Adds a line to the trace, if there is one. */
         public void trace(Supplier<String> line) {
             SimContext context = node.process().context();

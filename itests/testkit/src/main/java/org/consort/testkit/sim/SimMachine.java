@@ -5,9 +5,13 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -17,22 +21,27 @@ import org.consort.NodeSettings;
 import org.consort.host.ConsortNode;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.durable.storage.LogFiles;
-import org.consort.host.kernel.modules.ModuleRegistry;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.transport.Transport;
 
 /**
  * A machine of a {@link SimSite}. It has a disk, and may run a container with one node in one group. The methods that
  * take time return at once. Their futures never complete if the process dies first.
  */
 public final class SimMachine {
+
+    /** A model, protocol or transport, in any version. */
+    public record Module(Fault.Part part, String name) {}
+
+    private static final Module TRANSPORT = new Module(Fault.Part.TRANSPORT, SimTransport.TYPE);
+
     private final String name;
     private final SimContext context;
     private final SimDisk disk;
-    private final List<ProtocolFactory> protocols;
-    private final List<ModelFactory> models;
+    private final Map<Module, Function<SimProcess, Object>> factories = new LinkedHashMap<>();
+    private final Set<Module> missingProtocols = new HashSet<>();
+    private final List<SimBundles.Bundle> stopped = new ArrayList<>();
     private Optional<SimProcess> process = Optional.empty();
     private Optional<Container> container = Optional.empty();
 
@@ -41,8 +50,9 @@ public final class SimMachine {
         this.name = name;
         this.context = context;
         this.disk = disk;
-        this.protocols = protocols;
-        this.models = models;
+        protocols.forEach(each -> factories.put(new Module(Fault.Part.PROTOCOL, each.type()), owner -> each));
+        models.forEach(each -> factories.put(new Module(Fault.Part.MODEL, each.name()), owner -> each));
+        factories.put(TRANSPORT, owner -> new SimTransport(owner, SimTransport.TYPE));
     }
 
     /** The name of its node. */
@@ -119,11 +129,53 @@ public final class SimMachine {
     /** Updates one bundle in place. The new version starts this long after the old one has stopped. */
     public CompletableFuture<Void> update(Fault.Part part, long awayMillis) {
         return inContainer(running -> {
-            Object module = running.pick(part);
-            return running.remove(module)
+            Module module = running.pick(part);
+            return running.stop(module, 1)
                     .thenCompose(removed -> running.after(awayMillis))
-                    .thenCompose(due -> running.add(module));
+                    .thenCompose(due -> running.start(module, 1, false));
         });
+    }
+
+    /** All modules that can be installed. A machine begins with version 1 of each. */
+    public List<Module> modules() {
+        return List.copyOf(factories.keySet());
+    }
+
+    /** The versions of a module that are active, highest first; empty if the host does not run. */
+    public List<Integer> versions(Module module) {
+        return container.stream()
+                .flatMap(running -> running.bundles.versions(module).stream())
+                .map(bundle -> bundle.version)
+                .toList();
+    }
+
+    /** Starts a version of a module beside its other versions. Does nothing if that version is active. */
+    public CompletableFuture<Void> install(Module module, int version) {
+        return inContainer(running -> running.start(module, version, true));
+    }
+
+    /**
+     * Stops a version of a module. Does nothing if that version is not active. A protocol without any version is still
+     * missing after a restart. All other modules are then back in version 1.
+     */
+    public CompletableFuture<Void> uninstall(Module module, int version) {
+        return inContainer(running -> running.stop(module, version));
+    }
+
+    /** Whether the host has called the highest active version of a model or protocol. */
+    public boolean usesHighestVersion(Module module) {
+        return container.stream()
+                .flatMap(running -> running.bundles.versions(module).stream())
+                .limit(1)
+                .anyMatch(bundle -> bundle.isUsed);
+    }
+
+    /** The modules whose code was called after their bundle had stopped. */
+    public List<Module> usedAfterStop() {
+        return stopped.stream()
+                .filter(bundle -> bundle.isUsedAfterStop)
+                .map(bundle -> bundle.module)
+                .toList();
     }
 
     /**
@@ -133,14 +185,16 @@ public final class SimMachine {
      */
     public CompletableFuture<Void> refresh(List<Fault.Part> first, long awayMillis, Supplier<GroupSettings> settings) {
         return inContainer(running -> {
+            Set<Module> missingBefore = Set.copyOf(missingProtocols);
             CompletableFuture<Void> removed = CompletableFuture.completedFuture(null);
             for (Fault.Part part : first) {
-                removed = removed.thenCompose(before -> running.remove(running.pick(part)));
+                removed = removed.thenCompose(before -> running.stop(running.pick(part), 1));
             }
             return removed.thenCompose(all -> ConsortNode.suspend(running.group))
                     .thenCompose(left -> {
+                        missingProtocols.retainAll(missingBefore);
                         container = Optional.empty();
-                        running.close();
+                        running.owner.channels().forEach(SimChannel::close);
                         running.owner.listen(false);
                         return running.after(awayMillis);
                     })
@@ -176,27 +230,27 @@ public final class SimMachine {
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    /**
-     * The host and the modules, from the start of the host's bundle to its stop. One factory serves as all versions of
-     * a module.
-     */
-    private final class Container implements ModuleRegistry {
+    /** The host and the modules, from the start of the host's bundle to its stop. */
+    private final class Container {
         final SimProcess owner;
         final SimThread thread;
         final SimEnvironment environment;
+        final SimBundles bundles = new SimBundles();
         final Group group;
-        private final Transport transport;
-        private final List<Object> away = new ArrayList<>();
 
         Container(SimProcess owner, GroupSettings settings) {
             this.owner = owner;
             this.thread = owner.simThread(() -> {});
-            this.transport = new SimTransport(owner, SimTransport.TYPE);
             this.environment = new SimEnvironment(owner, disk, MemoryShare.NOMINAL_HEAP_BYTES);
+            factories.forEach((module, factory) -> {
+                if (!missingProtocols.contains(module)) {
+                    bundles.start(module, 1, factory.apply(owner), false);
+                }
+            });
             owner.listen(true);
             owner.setClosingTransport(false);
-            this.group = ConsortNode.open(NodeSettings.named(name), this, environment)
-                    .join(settings.transport(SimTransport.TYPE));
+            this.group = ConsortNode.open(NodeSettings.named(name), bundles, environment)
+                    .joinWithAnyProtocol(settings.transport(SimTransport.TYPE));
         }
 
         CompletableFuture<Void> after(long millis) {
@@ -205,71 +259,67 @@ public final class SimMachine {
             return due;
         }
 
-        Object pick(Fault.Part part) {
+        Module pick(Fault.Part part) {
             return switch (part) {
-                case MODEL -> context.random.pick(abstractions());
-                case PROTOCOL -> protocol(group.stack().protocol()).orElseThrow();
-                case TRANSPORT -> transport;
+                case MODEL ->
+                    context.random.pick(modules().stream()
+                            .filter(module -> module.part == part
+                                    && !bundles.versions(module).isEmpty())
+                            .toList());
+                case PROTOCOL -> new Module(part, group.stack().protocol());
+                case TRANSPORT -> TRANSPORT;
             };
         }
 
-        CompletableFuture<Void> remove(Object module) {
-            away.add(module);
-            if (module == transport) {
-                owner.setClosingTransport(true);
+        private Optional<SimBundles.Bundle> find(Module module, int version) {
+            return bundles.versions(module).stream()
+                    .filter(bundle -> bundle.version == version)
+                    .findFirst();
+        }
+
+        CompletableFuture<Void> stop(Module module, int version) {
+            SimBundles.Bundle bundle = find(module, version).orElse(null);
+            if (bundle == null) {
+                return after(0);
             }
-            return ConsortNode.moduleRemoving(group, module).thenCompose(isInPlace -> {
+            bundles.remove(bundle);
+            if (module.part == Fault.Part.PROTOCOL && bundles.versions(module).isEmpty()) {
+                missingProtocols.add(module);
+            }
+            owner.setClosingTransport(bundles.versions(TRANSPORT).isEmpty());
+            return ConsortNode.releaseModule(group, bundle.service).thenCompose(isInPlace -> {
                 requireInPlace(isInPlace, module);
-                if (module == transport) {
+                bundle.isStopped = true;
+                stopped.add(bundle);
+                if (module.equals(TRANSPORT) && bundles.versions(module).isEmpty()) {
                     owner.listen(false);
                 }
+                ConsortNode.reconcileModules(group);
                 return after(0);
             });
         }
 
-        CompletableFuture<Void> add(Object module) {
-            away.remove(module);
-            if (module == transport) {
+        CompletableFuture<Void> start(Module module, int version, boolean isWatched) {
+            if (find(module, version).isPresent()) {
+                return after(0);
+            }
+            missingProtocols.remove(module);
+            if (module.equals(TRANSPORT) && bundles.versions(module).isEmpty()) {
                 owner.listen(true);
                 owner.setClosingTransport(false);
             }
-            return ConsortNode.moduleAdded(group, module).thenAccept(isInPlace -> requireInPlace(isInPlace, module));
+            bundles.start(
+                    module,
+                    version,
+                    Objects.requireNonNull(factories.get(module)).apply(owner),
+                    isWatched);
+            return ConsortNode.reconcileModules(group).thenAccept(isInPlace -> requireInPlace(isInPlace, module));
         }
 
-        private void requireInPlace(boolean isInPlace, Object module) {
+        private void requireInPlace(boolean isInPlace, Module module) {
             if (!isInPlace) {
                 throw new IllegalStateException(name + " can't update " + module + " in place");
             }
-        }
-
-        @Override
-        public Transport transport(String type) {
-            return transport;
-        }
-
-        @Override
-        public boolean hasTransport(String type) {
-            return type.equals(SimTransport.TYPE);
-        }
-
-        @Override
-        public Map<String, Transport> openTransports() {
-            return Map.of(SimTransport.TYPE, transport);
-        }
-
-        @Override
-        public List<ProtocolFactory> protocols() {
-            return protocols.stream().filter(each -> !away.contains(each)).toList();
-        }
-
-        @Override
-        public List<ModelFactory> abstractions() {
-            return models.stream().filter(each -> !away.contains(each)).toList();
-        }
-
-        @Override
-        public void close() {
-            transport.close();
         }
     }
 }

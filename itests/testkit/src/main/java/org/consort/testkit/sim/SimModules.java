@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.host.ConsortNode;
 import org.consort.host.kernel.modules.ModuleRegistry;
@@ -27,8 +28,13 @@ final class SimModules implements ModuleRegistry {
     private final List<ProtocolFactory> protocols;
     private final List<ModelFactory> models;
     private final ModelFactory recorder;
+
+    /** The models that can be updated, whether or not they are installed now. */
+    private final List<ModelFactory> allModels;
+
     private final Set<Object> updating = new HashSet<>();
     private final Map<String, Transport> transports = new TreeMap<>();
+    private final Transport mainTransport;
     private final long allOpenNanos;
     private Optional<Group> group = Optional.empty();
 
@@ -39,7 +45,9 @@ final class SimModules implements ModuleRegistry {
         this.protocols = new ArrayList<>(sim.plan().protocols());
         this.models = new ArrayList<>(sim.plan().abstractions());
         this.recorder = new RecordingModel.Factory(sim);
+        this.allModels = Stream.concat(models.stream(), Stream.of(recorder)).toList();
         sim.plan().transports().forEach(type -> transports.put(type, new SimTransport(process, type)));
+        this.mainTransport = Objects.requireNonNull(transports.get(SimTransport.TYPE));
         // A node may be configured with the TLS transport, and can't join before that transport is open.
         boolean late = transports.size() > 1 && !transports.containsKey(SimTransport.TLS) && random.chance(0.3);
         this.allOpenNanos =
@@ -55,6 +63,16 @@ final class SimModules implements ModuleRegistry {
         group = Optional.of(user);
     }
 
+    void install(ModelFactory model) {
+        models.add(model);
+        ConsortNode.reconcileModules(group.orElseThrow());
+    }
+
+    void uninstall(ModelFactory model) {
+        models.remove(model);
+        ConsortNode.releaseModule(group.orElseThrow(), model);
+    }
+
     /** Removes a module and brings it back later. Running the result brings it back at once. */
     Runnable replace(Fault.Part part, long awayNanos) {
         ModuleUpdate<?> update = switch (part) {
@@ -67,9 +85,7 @@ final class SimModules implements ModuleRegistry {
     }
 
     private ModuleUpdate<ModelFactory> model() {
-        List<ModelFactory> all = new ArrayList<>(models);
-        all.add(recorder);
-        return new ModuleUpdate<>(random.pick(all), back -> {}, gone -> {});
+        return new ModuleUpdate<>(random.pick(allModels), models::add, models::remove);
     }
 
     private ModuleUpdate<ProtocolFactory> protocol() {
@@ -80,13 +96,16 @@ final class SimModules implements ModuleRegistry {
 
     private ModuleUpdate<Transport> transport() {
         return new ModuleUpdate<>(
-                transport(SimTransport.TYPE),
+                mainTransport,
                 back -> {
                     process.listen(true);
                     process.setClosingTransport(false);
                     transports.put(SimTransport.TYPE, back);
                 },
-                gone -> process.setClosingTransport(true));
+                gone -> {
+                    process.setClosingTransport(true);
+                    transports.remove(SimTransport.TYPE);
+                });
     }
 
     /** The update of one module. One factory serves as both versions: it has no state of its own. */
@@ -108,7 +127,7 @@ final class SimModules implements ModuleRegistry {
                 return;
             }
             remove.accept(module);
-            ConsortNode.moduleRemoving(group.orElseThrow(), module).thenAccept(may -> {
+            ConsortNode.releaseModule(group.orElseThrow(), module).thenAccept(may -> {
                 if (module instanceof SimTransport) {
                     process.listen(false);
                 }
@@ -135,7 +154,7 @@ final class SimModules implements ModuleRegistry {
             trace(" gets another version of ");
             add.accept(module);
             updating.remove(module);
-            ConsortNode.moduleAdded(group.orElseThrow(), module).thenAccept(inPlace -> {
+            ConsortNode.reconcileModules(group.orElseThrow()).thenAccept(inPlace -> {
                 if (!inPlace) {
                     sim.fail(process.name() + " can't update in place to another version of " + module);
                 }
@@ -167,7 +186,9 @@ final class SimModules implements ModuleRegistry {
     @Override
     public Map<String, Transport> openTransports() {
         boolean all = sim.context().clock.nowNanos() >= allOpenNanos;
-        return all ? transports : Map.of(SimTransport.TYPE, Objects.requireNonNull(transports.get(SimTransport.TYPE)));
+        Map<String, Transport> open = new TreeMap<>(transports);
+        open.keySet().removeIf(type -> !all && !type.equals(SimTransport.TYPE));
+        return open;
     }
 
     @Override

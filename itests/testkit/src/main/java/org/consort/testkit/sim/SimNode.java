@@ -71,6 +71,10 @@ final class SimNode {
                 && (isActive() || group.state() == Group.State.BLOCKED);
     }
 
+    SimModules modules() {
+        return modules;
+    }
+
     SimProcess process() {
         return process;
     }

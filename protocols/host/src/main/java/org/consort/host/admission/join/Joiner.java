@@ -43,6 +43,7 @@ import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.membership.PeerLinks;
 import org.consort.host.kernel.models.MemberModels;
+import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.transport.ChannelHandler;
@@ -300,6 +301,12 @@ public final class Joiner {
      * on.
      */
     boolean prepareAdmission() {
+        String protocol = state.namedStack().protocol();
+        if (context.modules().isGivenUp(protocol)) {
+            String why = "the group runs on protocol '" + protocol + "', which is not installed here";
+            context.execute(() -> context.finish(End.MUST_REJOIN, why));
+            return false;
+        }
         if (!membership.prepareProtocol()
                 || !crashReports.isPrepared(() -> receiver().ifPresent(coming -> coming.tick(context.now())))) {
             return false;
@@ -363,6 +370,7 @@ public final class Joiner {
         StateCopy own = recovery.describe();
         Optional<Force> force = retainedRestart.dueForce().filter(how -> retained.index() > 0);
         if (!own.exists()
+                && hasProtocol()
                 && (found == Found.ALWAYS
                         || found == Found.AUTO && search.seeds().isFirst())) {
             own = StateCopy.FOUNDER;
@@ -383,6 +391,11 @@ public final class Joiner {
         return RecoveryPolicy.decide(context.self().name(), retained.describe(), copies, unheard, force);
     }
 
+    /** A node without its protocol can still ask the group, which may have another protocol by now. */
+    private boolean hasProtocol() {
+        return !(state.stack().factory() instanceof ProtocolStandIn);
+    }
+
     private void keepSearching(Decision decision, long nowNanos) {
         search.pause(nowNanos);
         search.seeds().misconfiguration().ifPresent(why -> context.status().misconfigured(why, nowNanos));
@@ -391,7 +404,11 @@ public final class Joiner {
             return;
         }
         String why = decision.why();
-        if (why.isEmpty() && decision.action() == Action.WAIT) {
+        if (!hasProtocol() && retained.index() == 0) {
+            why = "this node can't found the group without protocol '"
+                    + state.namedStack().protocol() + "'; it has "
+                    + context.modules().protocolTypes() + ": install that bundle, or correct 'protocol'";
+        } else if (why.isEmpty() && decision.action() == Action.WAIT) {
             why = context.settings().found() == Found.NEVER
                     ? "this node never founds a group (found=never)"
                     : search.seeds().founder();
@@ -424,6 +441,7 @@ public final class Joiner {
                     JoinResponse.Verdict.WAIT, why + context.status().stateDetail(), "", addresses, 0, List.of(), own);
         }
         boolean founds = !own.exists()
+                && hasProtocol()
                 && context.settings().found() != Found.NEVER
                 && !context.notes().isLastViewLost()
                 && search.seeds().mayFound();

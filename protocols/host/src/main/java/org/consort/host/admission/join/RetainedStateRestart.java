@@ -77,6 +77,15 @@ final class RetainedStateRestart {
                             + context.name() + " PROTOCOL --force\"");
             search.pause(context.now());
             return;
+        } else if (context.modules().isAway(retained.protocol())
+                && replacement().isEmpty()) {
+            String why = "no node is in the group, and this one has its newest state, but lacks protocol '"
+                    + retained.protocol() + "'. Install its bundle, or continue with another protocol: consort shell"
+                    + " \"stack set " + context.name() + " PROTOCOL --force\"";
+            context.explain(why);
+            refuseForce(why);
+            search.pause(context.now());
+            return;
         }
 
         context.explain("restoring the state that this node retained before it started to rejoin, to continue with it");

@@ -6,6 +6,7 @@ import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
+import org.jspecify.annotations.Nullable;
 
 /** The transport of one group: stays the same while the bundle behind it is updated. Any thread. */
 public final class UpdatableTransport implements Transport {
@@ -27,6 +28,11 @@ public final class UpdatableTransport implements Transport {
         this.present = Optional.of(transport);
     }
 
+    /** The name by which groups refer to it. */
+    public String name() {
+        return name;
+    }
+
     @Override
     public String type() {
         return type;
@@ -43,7 +49,7 @@ public final class UpdatableTransport implements Transport {
         return verifiesNames;
     }
 
-    public synchronized boolean isOf(Object module) {
+    public synchronized boolean isOf(@Nullable Transport module) {
         return present.isPresent() && present.get() == module;
     }
 

@@ -1,17 +1,24 @@
 package org.consort.host.change.update;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.consort.Group;
 import org.consort.Registration;
 import org.consort.host.admission.retained.RetainedState;
+import org.consort.host.base.network.TransportAddress;
 import org.consort.host.base.network.UpdatableChannel;
 import org.consort.host.base.network.UpdatableTransport;
 import org.consort.host.base.wire.ModuleVersion;
@@ -22,6 +29,8 @@ import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.models.GroupModels;
 import org.consort.host.kernel.models.ModelSlot;
+import org.consort.host.kernel.modules.GroupModules;
+import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -30,17 +39,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the bundles of a group's modules be updated while the group runs. The caller that removes a module only queues a
- * command for the group's thread, and learns when the group no longer uses the module. If a module is missing for
- * longer than {@code replace.limit.ms}, this node leaves the group until the module is back. Thread-safe.
+ * Keeps a running group on the modules that are installed. After any change, it compares the versions that the group
+ * uses with the preferred installed versions. It <em>releases</em> each version that is outdated, and then
+ * <em>adopts</em> each version that is missing. No step depends on which change has caused it, so the order of the
+ * changes does not matter. If a module is missing for longer than {@code replace.limit.ms}, this node leaves the group
+ * until it has what the group needs. Thread-safe.
  */
 public final class BundleUpdates {
 
     private static final Logger LOG = LoggerFactory.getLogger(BundleUpdates.class);
 
-    private static final String TRANSPORT = "the transport";
-    private static final String PROTOCOL = "protocol '";
     private static final long RETRY_NANOS = 100_000_000L;
+
+    private enum Layer {
+        MODEL,
+        PROTOCOL,
+        TRANSPORT
+    }
+
+    private record Missing(Layer layer, String name) {
+        @Override
+        public String toString() {
+            return layer.name().toLowerCase(Locale.ROOT) + " '" + name + "'";
+        }
+    }
+
+    /**
+     * The steps of a chain run one after the other. Transports have a separate chain, since the other steps may need a
+     * transport.
+     */
+    private enum Chain {
+        MODULES,
+        TRANSPORTS
+    }
 
     /** The parts of the current member that carry out updates. */
     public record Running(
@@ -52,12 +83,16 @@ public final class BundleUpdates {
             TransportBundleUpdate transport) {}
 
     private final GroupStatus status;
+    private final GroupModules modules;
     private final GroupModels models;
     private final RetainedState retained;
     private final Supplier<Optional<Running>> running;
     private final GroupContext groupContext;
-    private final Map<String, Registration> limits = new LinkedHashMap<>();
+    private final Map<Missing, Registration> limits = new LinkedHashMap<>();
     private final Map<Chain, CompletableFuture<Boolean>> last = new EnumMap<>(Chain.class);
+
+    /** The models that the setting {@code abstractions} excludes, and that were logged. */
+    private final Set<String> unlisted = ConcurrentHashMap.newKeySet();
 
     /** @param running the current member; empty between two incarnations */
     public BundleUpdates(
@@ -66,61 +101,102 @@ public final class BundleUpdates {
             RetainedState retained,
             Supplier<Optional<Running>> running) {
         this.status = groupContext.status();
+        this.modules = groupContext.modules();
         this.models = models;
         this.retained = retained;
         this.running = running;
         this.groupContext = groupContext;
     }
 
-    /**
-     * A module is about to be removed.
-     *
-     * @return true when the group no longer uses it and waits for another version; false if the group can't continue
-     *     without it
-     */
-    public CompletableFuture<Boolean> moduleRemoving(Object module) {
-        if (module instanceof ModelFactory factory) {
-            return enqueue(Chain.MODULES, () -> modelRemoving(factory));
+    /** See {@link org.consort.host.ConsortNode#reconcileModules}. */
+    public CompletableFuture<Boolean> reconcile() {
+        return reconcile(Chain.TRANSPORTS).thenCombine(reconcile(Chain.MODULES), Boolean::logicalAnd);
+    }
+
+    /** See {@link org.consort.host.ConsortNode#releaseModule}. */
+    public CompletableFuture<Boolean> release(Object module) {
+        modules.withdraw(module);
+        Chain chain = module instanceof Transport ? Chain.TRANSPORTS : Chain.MODULES;
+        return enqueue(chain, () -> releaseOutdated(chain));
+    }
+
+    private CompletableFuture<Boolean> reconcile(Chain chain) {
+        return enqueue(chain, () -> andThen(releaseOutdated(chain), () -> adoptInstalled(chain)));
+    }
+
+    private CompletableFuture<Boolean> releaseOutdated(Chain chain) {
+        return chain == Chain.TRANSPORTS
+                ? inTurn(modules.usedTransports(), this::releaseTransport)
+                : andThen(
+                        inTurn(modules.takeOutdatedProtocols(), this::releaseProtocol),
+                        () -> inTurn(models.slots(), this::releaseModel));
+    }
+
+    private CompletableFuture<Boolean> adoptInstalled(Chain chain) {
+        return chain == Chain.TRANSPORTS
+                ? inTurn(modules.usedTransports(), this::adoptTransport)
+                : andThen(
+                        inTurn(modules.installedProtocolTypes(), this::adoptProtocol),
+                        () -> inTurn(modules.installedModels().keySet(), this::adoptModel));
+    }
+
+    private synchronized CompletableFuture<Boolean> enqueue(Chain chain, Supplier<CompletableFuture<Boolean>> step) {
+        CompletableFuture<Boolean> next = last.getOrDefault(chain, inPlace())
+                .thenCompose(before -> step.get())
+                .whenComplete((isInPlace, failure) -> updateLimits())
+                .exceptionally(failure -> {
+                    LOG.error("CONSORT-H606 group={} a module can't be replaced in place", group(), failure);
+                    return false;
+                });
+        last.put(chain, next);
+        return next;
+    }
+
+    /** Stops at the first result that is false. */
+    private static <T> CompletableFuture<Boolean> inTurn(
+            Collection<T> items, Function<T, CompletableFuture<Boolean>> step) {
+        CompletableFuture<Boolean> result = inPlace();
+        for (T item : items) {
+            result = andThen(result, () -> step.apply(item));
         }
-        if (module instanceof ProtocolFactory factory) {
-            // Immediately: other commands may take long, and a vote for this protocol may come first.
-            groupContext.modules().remember(factory);
-            return enqueue(Chain.MODULES, () -> protocolRemoving(factory));
-        }
-        if (module instanceof Transport transport) {
-            return enqueue(Chain.TRANSPORT, () -> transportRemoving(transport));
-        }
+        return result;
+    }
+
+    private static CompletableFuture<Boolean> andThen(
+            CompletableFuture<Boolean> first, Supplier<CompletableFuture<Boolean>> second) {
+        return first.thenCompose(isInPlace -> isInPlace ? second.get() : first);
+    }
+
+    private static CompletableFuture<Boolean> inPlace() {
         return CompletableFuture.completedFuture(true);
     }
 
-    /**
-     * A module was added.
-     *
-     * @return true when the group uses it or does not need it; false if the group can't continue with it
-     */
-    public CompletableFuture<Boolean> moduleAdded(Object module) {
-        if (module instanceof ModelFactory factory) {
-            return enqueue(Chain.MODULES, () -> modelAdded(factory));
-        }
-        if (module instanceof ProtocolFactory factory) {
-            return enqueue(Chain.MODULES, () -> protocolAdded(factory));
-        }
-        if (module instanceof Transport transport) {
-            return enqueue(Chain.TRANSPORT, () -> transportAdded(transport));
-        }
-        return CompletableFuture.completedFuture(true);
+    private String group() {
+        return groupContext.requestedSettings().name();
     }
+
+    // ---- starting a member
 
     /**
      * Returns true if no member can start now because a module is missing. Then {@code retry} runs when the module may
      * be back.
      */
-    public boolean delayStart(Runnable retry) {
-        List<String> absent = missingModules();
+    public boolean delayStart(List<String> seeds, Runnable retry) {
+        if (isOverdue(status.transport())) {
+            // The group may have moved meanwhile. Its members answer on the transport of the seeds too.
+            seeds.stream()
+                    .map(seed -> TransportAddress.parse(
+                            seed, groupContext.requestedSettings().transport()))
+                    .map(TransportAddress::transport)
+                    .filter(this::isUsable)
+                    .findFirst()
+                    .ifPresent(status::setTransport);
+        }
+        String absent = missingAtStart();
         if (absent.isEmpty()) {
             return false;
         }
-        String waits = "waiting for the bundles of " + String.join(", ", absent);
+        String waits = "waiting for the bundles of " + absent;
         if (!status.stateDetail().endsWith(waits)) {
             status.state(Group.State.JOINING, status.stateDetail() + "; " + waits);
         }
@@ -128,13 +204,25 @@ public final class BundleUpdates {
         return true;
     }
 
+    private synchronized boolean isOverdue(String transport) {
+        return modules.isTransportAway(transport) && !limits.containsKey(new Missing(Layer.TRANSPORT, transport));
+    }
+
+    private boolean isUsable(String transport) {
+        return !modules.isTransportAway(transport)
+                && modules.installedTransport(transport)
+                        .filter(open ->
+                                groupContext.security().refusal(transport, open).isEmpty())
+                        .isPresent();
+    }
+
     /**
      * Ends a member that started while a module was being removed, or gives it a model that was installed meanwhile.
      */
     public void endIfModuleMissing(MemberContext begun) {
-        List<String> absent = missingModules();
+        String absent = missingAtStart();
         if (!absent.isEmpty()) {
-            begun.finish(End.MUST_REJOIN, String.join(", ", absent) + " went away");
+            begun.finish(End.MUST_REJOIN, absent + " went away");
         } else {
             running.get().ifPresent(member -> member.models().followInstalled());
         }
@@ -142,85 +230,57 @@ public final class BundleUpdates {
 
     /** Without its transport or protocol, a member can't agree on a view, and would only wait for the timeout. */
     public void endIfUnableToLeave() {
-        if (isAway(status.transport())
-                || groupContext.modules().isAway(status.stack().protocol())) {
+        if (modules.isTransportAway(status.transport())
+                || modules.isAway(status.stack().protocol())) {
             renew("the node is suspended while its transport or protocol is missing");
         }
     }
 
-    /** The missing modules that a member needs before it can start. */
-    private List<String> missingModules() {
-        List<String> all = new ArrayList<>();
-        models.absent().forEach(name -> all.add("model '" + name + "'"));
-        if (isAway(status.transport())) {
-            all.add(TRANSPORT);
+    /** Names the missing modules that a member waits for before it starts; empty if there are none. */
+    private String missingAtStart() {
+        List<Missing> all = new ArrayList<>();
+        models.absent().forEach(name -> all.add(new Missing(Layer.MODEL, name)));
+        if (modules.isTransportAway(status.transport())) {
+            all.add(new Missing(Layer.TRANSPORT, status.transport()));
         }
         String protocol = status.stack().protocol();
-        // A faulty protocol may never return, and it takes a member to force another one.
-        if (groupContext.modules().isAway(protocol)
+        // If the protocol does not return, only a member can ask the group for its protocol, or force another protocol.
+        if (modules.isAway(protocol)
+                && !modules.isGivenUp(protocol)
                 && status.failureOf(protocol).isEmpty()) {
-            all.add(PROTOCOL + protocol + "'");
+            all.add(new Missing(Layer.PROTOCOL, protocol));
         }
-        return all;
+        return all.stream().map(Missing::toString).collect(Collectors.joining(", "));
     }
 
-    /**
-     * The commands of a chain run one after the other, so that two quick updates of a bundle can't overtake each other.
-     * The transport has a separate chain, since the other commands may need it.
-     */
-    private enum Chain {
-        MODULES,
-        TRANSPORT
+    // ---- models
+
+    private boolean isOutdated(ModelSlot slot) {
+        return slot.isOutdated(modules.installedModels().get(slot.name()));
     }
 
-    private synchronized CompletableFuture<Boolean> enqueue(Chain chain, Supplier<CompletableFuture<Boolean>> command) {
-        CompletableFuture<Boolean> next = last.getOrDefault(chain, CompletableFuture.completedFuture(true))
-                .handle((done, failure) -> true)
-                .thenCompose(before -> command.get())
-                .exceptionally(failure -> {
-                    LOG.error(
-                            "CONSORT-H606 group={} a module can't be replaced in place",
-                            groupContext.requestedSettings().name(),
-                            failure);
-                    return false;
-                });
-        last.put(chain, next);
-        return next;
+    private CompletableFuture<Boolean> releaseModel(ModelSlot slot) {
+        if (!isOutdated(slot)) {
+            return inPlace();
+        } else if (slot.isEnabled() && groupContext.settings().replaceNanos() == 0) {
+            return CompletableFuture.completedFuture(false);
+        }
+        updateLimits();
+        return inMember((member, done) -> member.models().removing(slot, done))
+                // The member may end before it gets to this model.
+                .map(done -> done.thenCompose(may -> releaseModel(slot)))
+                .orElseGet(() -> {
+                    slot.leave(ModelBundleUpdates.refusal(slot.name()));
+                    return inPlace();
+                })
+                .thenCompose(may -> retained.detachFromModels().thenApply(done -> may));
     }
 
-    private CompletableFuture<Boolean> modelRemoving(ModelFactory factory) {
-        Optional<ModelSlot> slot = models.slotOf(factory);
-        if (slot.isEmpty()) {
-            return CompletableFuture.completedFuture(true);
-        }
-        String what = "model '" + slot.get().name() + "'";
-        boolean wasEnabled = slot.get().isEnabled();
-        if (wasEnabled) {
-            if (groupContext.settings().replaceNanos() == 0) {
-                return CompletableFuture.completedFuture(false);
-            }
-            startTimeout(what);
-        }
-        CompletableFuture<Boolean> gone = new CompletableFuture<>();
-        if (!runInMember((member, done) -> member.models().removing(slot.get(), done), gone)) {
-            slot.get().leave(ModelBundleUpdates.refusal(slot.get().name()));
-            gone.complete(true);
-        }
-        CompletableFuture<Boolean> released =
-                gone.thenCompose(may -> retained.detachFromModels().thenApply(done -> may));
-        return released.whenComplete((may, failure) -> {
-            if (failure != null || !may || (wasEnabled && !slot.get().isEnabled())) {
-                cancelTimeout(what);
-            } else if (!wasEnabled && slot.get().isEnabled()) {
-                startTimeout(what);
-            }
-        });
-    }
-
-    private CompletableFuture<Boolean> modelAdded(ModelFactory factory) {
-        Optional<ModelSlot> slot = models.slot(factory.name());
-        if (slot.flatMap(ModelSlot::model).isPresent()) {
-            return CompletableFuture.completedFuture(true);
+    private CompletableFuture<Boolean> adoptModel(String name) {
+        ModelFactory factory = modules.installedModels().get(name);
+        Optional<ModelSlot> slot = models.slot(name);
+        if (factory == null || slot.flatMap(ModelSlot::model).isPresent()) {
+            return inPlace();
         }
         if (slot.isEmpty() || !slot.get().isEnabled()) {
             return install(factory);
@@ -229,7 +289,7 @@ public final class BundleUpdates {
             LOG.warn(
                     "CONSORT-H607 group={} model={} its new version has a different API type: this node leaves"
                             + " and rejoins",
-                    groupContext.requestedSettings().name(),
+                    group(),
                     factory.name());
             return CompletableFuture.completedFuture(false);
         }
@@ -240,112 +300,90 @@ public final class BundleUpdates {
                         .findFirst()
                         .flatMap(each -> next.below(each.level())));
         if (clash.isPresent()) {
-            LOG.error(
-                    "CONSORT-H605 group={} {}", groupContext.requestedSettings().name(), clash.get());
+            LOG.error("CONSORT-H605 group={} {}", group(), clash.get());
             running.get()
                     .ifPresent(member -> member.context()
                             .execute(() ->
                                     member.context().eject(member.context().self(), clash.get())));
-            return CompletableFuture.completedFuture(true);
+            return inPlace();
         }
         slot.get().enter(factory);
-        CompletableFuture<Boolean> back = new CompletableFuture<>();
-        if (!runInMember((member, done) -> member.models().added(slot.get(), done), back)) {
-            back.complete(true);
-        }
-        return back.thenApply(serves -> {
-            slot.get().serve();
-            cancelTimeout("model '" + factory.name() + "'");
-            return serves;
-        });
+        return inMember((member, done) -> member.models().added(slot.get(), done))
+                .orElseGet(BundleUpdates::inPlace)
+                .thenApply(serves -> {
+                    slot.get().serve();
+                    reportStatus();
+                    return serves;
+                });
     }
 
     /** Prepares a model that the group does not have. It starts when the version levels are raised. */
     private CompletableFuture<Boolean> install(ModelFactory factory) {
         List<String> allowed = groupContext.settings().abstractions();
         if (!allowed.isEmpty() && !allowed.contains(factory.name())) {
-            LOG.info(
-                    "group={} model={} is not used, because the setting 'abstractions' does not list it",
-                    groupContext.requestedSettings().name(),
-                    factory.name());
-            return CompletableFuture.completedFuture(true);
+            if (unlisted.add(factory.name())) {
+                LOG.info(
+                        "group={} model={} is not used, because the setting 'abstractions' does not list it",
+                        group(),
+                        factory.name());
+            }
+            return inPlace();
         }
         try {
             models.install(factory);
         } catch (RuntimeException | LinkageError e) {
-            ModelBundleUpdates.logIgnored(groupContext.requestedSettings().name(), factory.name(), e);
-            return CompletableFuture.completedFuture(true);
+            ModelBundleUpdates.logIgnored(group(), factory.name(), e);
+            return inPlace();
         }
-        CompletableFuture<Boolean> ready = new CompletableFuture<>();
-        BiConsumer<Running, CompletableFuture<Boolean>> create = (member, done) -> {
-            member.models().followInstalled();
-            done.complete(true);
-        };
-        return runInMember(create, ready) ? ready : CompletableFuture.completedFuture(true);
+        return inMember((member, done) -> {
+                    member.models().followInstalled();
+                    done.complete(true);
+                })
+                .orElseGet(BundleUpdates::inPlace);
     }
 
-    private CompletableFuture<Boolean> protocolRemoving(ProtocolFactory factory) {
-        String type = factory.type();
+    // ---- protocols
+
+    private CompletableFuture<Boolean> releaseProtocol(ProtocolFactory outdated) {
+        String type = outdated.type();
         if (groupContext.settings().replaceNanos() == 0) {
-            groupContext.modules().giveUp(type);
+            modules.giveUp(type);
             return CompletableFuture.completedFuture(!type.equals(status.stack().protocol()));
         }
-        String what = PROTOCOL + type + "'";
-        startTimeout(what);
-        CompletableFuture<Boolean> gone = new CompletableFuture<>();
-        if (!runInMember((member, done) -> member.protocol().removing(factory, done), gone)) {
-            gone.complete(true);
+        updateLimits();
+        return inMember((member, done) -> member.protocol().removing(outdated, done))
+                .orElseGet(BundleUpdates::inPlace);
+    }
+
+    /** A member may have got a stand-in even if the version is the same as before, because it was briefly away. */
+    private CompletableFuture<Boolean> adoptProtocol(String type) {
+        boolean wasGivenUp = modules.isGivenUp(type);
+        boolean wasUnusable = modules.adoptProtocol(type) && (status.forgetFailure(type) || wasGivenUp);
+        return modules.protocol(type)
+                .filter(factory -> !(factory instanceof ProtocolStandIn))
+                .flatMap(factory -> inMember((member, done) -> member.protocol().installed(factory, wasUnusable, done)))
+                .orElseGet(BundleUpdates::inPlace);
+    }
+
+    // ---- transports
+
+    private CompletableFuture<Boolean> releaseTransport(UpdatableTransport transport) {
+        if (!modules.isOutdated(transport)) {
+            return inPlace();
         }
-        return gone.whenComplete((may, failure) -> {
-            if (failure != null || !may) {
-                cancelTimeout(what);
-            }
-        });
-    }
-
-    private CompletableFuture<Boolean> protocolAdded(ProtocolFactory factory) {
-        cancelTimeout(PROTOCOL + factory.type() + "'");
-        boolean hadFailed = status.forgetFailure(factory.type());
-        CompletableFuture<Boolean> back = new CompletableFuture<>();
-        if (!runInMember((member, done) -> member.protocol().added(factory, hadFailed, done), back)) {
-            back.complete(true);
-        }
-        return back;
-    }
-
-    private CompletableFuture<Boolean> transportRemoving(Transport transport) {
-        return groupContext
-                .modules()
-                .transportOf(transport)
-                .map(used -> isNeeded(used) ? leave(used) : suspendUnused(used).thenApply(done -> true))
-                .orElseGet(() -> CompletableFuture.completedFuture(true));
-    }
-
-    private CompletableFuture<Boolean> leave(UpdatableTransport needed) {
-        if (groupContext.settings().replaceNanos() == 0) {
+        boolean isNeeded = isNeeded(transport);
+        if (isNeeded && groupContext.settings().replaceNanos() == 0) {
             return CompletableFuture.completedFuture(false);
         }
-        needed.leave();
-        startTimeout(TRANSPORT);
-        CompletableFuture<Boolean> gone = new CompletableFuture<>();
-        Optional<UpdatableChannel> channel = needed.channel();
-        if (channel.isEmpty()
-                || !runInMember((member, done) -> member.transport().removing(channel.get(), done), gone)) {
-            gone.complete(true);
-        }
-        return gone.whenComplete((may, failure) -> limitPause());
-    }
-
-    /** The limit ends only a member that is paused. If the process has stalled, it may have passed before that. */
-    private synchronized void limitPause() {
-        if (!limits.containsKey(TRANSPORT)) {
-            startTimeout(TRANSPORT);
-        }
-    }
-
-    private boolean isAway(String transport) {
-        return groupContext.modules().hasTransport(transport)
-                && groupContext.modules().transport(transport).isAway();
+        transport.leave();
+        updateLimits();
+        // On another transport, nodes only look for the group. Its links break, and return with the next version.
+        return transport
+                .channel()
+                .flatMap(channel -> isNeeded
+                        ? inMember((member, done) -> member.transport().removing(channel, done))
+                        : Optional.of(channel.freezeSoon().thenApply(done -> true)))
+                .orElseGet(BundleUpdates::inPlace);
     }
 
     /** Whether the group runs on a transport, or its member still runs on that transport's thread. */
@@ -356,55 +394,43 @@ public final class BundleUpdates {
                         .filter(member -> member.context().executor().isOn(channel))
                         .isPresent())
                 .isPresent();
-        return isInUse || groupContext.modules().transport(status.transport()) == transport;
+        return isInUse || transport.name().equals(status.transport());
     }
 
-    /**
-     * Removes a transport on which other nodes may only look for the group. Its links break, and are restored with the
-     * next version.
-     */
-    private static CompletableFuture<Void> suspendUnused(UpdatableTransport transport) {
-        transport.leave();
-        return transport
-                .channel()
-                .map(UpdatableChannel::freezeSoon)
-                .orElseGet(() -> CompletableFuture.completedFuture(null));
-    }
-
-    private CompletableFuture<Boolean> transportAdded(Transport transport) {
-        Optional<UpdatableTransport> found = groupContext.modules().transportFor(transport);
-        if (found.isEmpty()) {
-            return CompletableFuture.completedFuture(true);
+    private CompletableFuture<Boolean> adoptTransport(UpdatableTransport waiting) {
+        Transport next = modules.installedTransport(waiting.name()).orElse(null);
+        if (next == null || !waiting.isAway()) {
+            return inPlace();
         }
-        UpdatableTransport waiting = found.get();
-        if (!waiting.isCompatibleWith(transport)) {
+        if (!waiting.isCompatibleWith(next)) {
             LOG.warn(
                     "CONSORT-H608 group={} transport={} has a new address, {} instead of {}: this node rejoins with its state",
-                    groupContext.requestedSettings().name(),
+                    group(),
                     waiting.type(),
-                    transport.address(),
+                    next.address(),
                     waiting.address());
             return renew("its transport has a new address").thenApply(ended -> {
-                enter(waiting, transport);
+                waiting.enter(next);
                 return true;
             });
         }
-        enter(waiting, transport);
-
-        CompletableFuture<Boolean> back = new CompletableFuture<>();
-        BiConsumer<Running, CompletableFuture<Boolean>> goOn = (member, done) -> {
-            member.transport().resumed();
-            done.complete(true);
-        };
-        if (!runInMember(goOn, back)) {
-            back.complete(true);
-        }
-        return back;
+        waiting.enter(next);
+        updateLimits();
+        reportStatus();
+        return inPlace();
     }
 
-    private void enter(UpdatableTransport waiting, Transport next) {
-        cancelTimeout(TRANSPORT);
-        waiting.enter(next);
+    // ---- the member
+
+    /** The member has reported a missing module, and may serve again. */
+    private void reportStatus() {
+        running.get()
+                .map(Running::context)
+                .ifPresent(member -> member.execute(() -> {
+                    if (member.isServing()) {
+                        member.statusChanged();
+                    }
+                }));
     }
 
     /** Ends the current member, which retains its state for the next one. Completes when it has ended. */
@@ -432,66 +458,73 @@ public final class BundleUpdates {
     }
 
     /**
-     * Queues a command for the current member's thread. Returns false if there is no member. {@code done} completes
-     * with true if the member ends first.
+     * Queues a command for the current member's thread. The result is empty if there is no member. It completes with
+     * true if the member ends first.
      */
-    private boolean runInMember(
-            BiConsumer<Running, CompletableFuture<Boolean>> command, CompletableFuture<Boolean> done) {
-        Optional<Running> member = running.get();
-        member.ifPresent(present -> {
-            present.context().execute(() -> command.accept(present, done));
-            present.context().over().thenRun(() -> done.complete(true));
+    private Optional<CompletableFuture<Boolean>> inMember(BiConsumer<Running, CompletableFuture<Boolean>> command) {
+        return running.get().map(member -> {
+            CompletableFuture<Boolean> done = new CompletableFuture<>();
+            member.context().execute(() -> command.accept(member, done));
+            return done.applyToEither(member.context().over().thenApply(ended -> true), result -> result);
         });
-        return member.isPresent();
     }
 
-    private synchronized void startTimeout(String what) {
-        long limit = groupContext.settings().replaceNanos();
-        LOG.info(
-                "group={} {} is being replaced",
-                groupContext.requestedSettings().name(),
-                what);
-        limits.put(what, groupContext.environment().after(limit, () -> timedOut(what, limit)));
+    // ---- replace.limit.ms
+
+    /** Runs a timer for exactly those modules that are missing or outdated now. */
+    private synchronized void updateLimits() {
+        List<Missing> missing = new ArrayList<>();
+        models.slots().stream()
+                .filter(slot -> slot.isEnabled() && (slot.model().isEmpty() || isOutdated(slot)))
+                .forEach(slot -> missing.add(new Missing(Layer.MODEL, slot.name())));
+        modules.protocolTypes().stream()
+                .filter(modules::isAway)
+                .forEach(type -> missing.add(new Missing(Layer.PROTOCOL, type)));
+        modules.usedTransports().stream()
+                .filter(transport -> transport.isAway() && isNeeded(transport))
+                .forEach(transport -> missing.add(new Missing(Layer.TRANSPORT, transport.name())));
+        limits.forEach((module, limit) -> {
+            if (!missing.contains(module)) {
+                limit.close();
+            }
+        });
+        limits.keySet().retainAll(missing);
+        missing.forEach(module -> limits.computeIfAbsent(module, this::startLimit));
     }
 
-    private synchronized void cancelTimeout(String what) {
-        Registration limit = limits.remove(what);
-        if (limit != null) {
-            limit.close();
-        } else {
-            // It was missing for too long, which was reported, and this member stayed since no other had the state. So
-            // report the state again.
-            running.get().ifPresent(member -> member.context().execute(() -> reportStatus(member)));
-        }
+    private Registration startLimit(Missing module) {
+        LOG.info("group={} {} is being replaced", group(), module);
+        return groupContext.environment().after(groupContext.settings().replaceNanos(), () -> timedOut(module));
     }
 
-    private static void reportStatus(Running member) {
-        if (member.context().isServing()) {
-            member.context().statusChanged();
-        }
-    }
-
-    private void timedOut(String what, long limit) {
+    private void timedOut(Missing module) {
         synchronized (this) {
-            if (limits.remove(what) == null) {
+            if (limits.remove(module) == null) {
                 return;
             }
         }
-        if (what.startsWith(PROTOCOL)) {
-            groupContext.modules().giveUp(what.substring(PROTOCOL.length(), what.length() - 1));
-        }
-        String why = what + " has been unavailable for more than replace.limit.ms=" + limit / 1_000_000
+        String why = module + " has been unavailable for more than replace.limit.ms="
+                + groupContext.settings().replaceNanos() / 1_000_000
                 + ": its bundle was stopped, or its new version does not start; see the log";
-        Optional<Running> member = running.get();
-        if (member.isPresent() && what.equals(TRANSPORT)) {
-            renewIfPaused(member.get().context(), why);
-        } else {
-            member.ifPresent(present -> present.context().execute(() -> leave(present, why)));
+        if (module.layer == Layer.TRANSPORT) {
+            running.get().ifPresent(member -> renewIfPaused(member.context(), why));
+            return;
+        } else if (module.layer == Layer.PROTOCOL) {
+            modules.giveUp(module.name);
+        } else if (!status.hasJoined()
+                && retained.index() == 0
+                && groupContext.settings().abstractions().isEmpty()) {
+            // The node has only assumed that the group has this model.
+            models.slot(module.name).filter(slot -> slot.model().isEmpty()).ifPresent(slot -> slot.setEnabled(false));
         }
+        running.get().ifPresent(member -> member.context().execute(() -> leave(member, why)));
     }
 
     private static void leave(Running member, String why) {
-        if (member.protocol().absent().isPresent()) {
+        if (member.protocol()
+                .absent()
+                .filter(member.context().modules()::isGivenUp)
+                .isPresent()) {
             member.membership().endUnlessAlone(why);
         } else if (member.state().missingModel().isPresent()) {
             member.context().eject(member.context().self(), why);

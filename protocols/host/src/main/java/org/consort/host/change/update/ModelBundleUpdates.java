@@ -261,9 +261,19 @@ public final class ModelBundleUpdates {
      * @param gone completes with true when nothing here uses it any more
      */
     void removing(ModelSlot slot, CompletableFuture<Boolean> gone) {
+        removing(slot, gone, context.now() + DRAIN_NANOS);
+    }
+
+    /** The first snapshot needs all models. Without that snapshot, a member that ends would lose the state. */
+    private void removing(ModelSlot slot, CompletableFuture<Boolean> gone, long dueNanos) {
+        boolean isNeeded = context.isServing() && slot.isEnabled() && state.awaitsFirstSnapshot();
+        if (isNeeded && context.now() < dueNanos) {
+            context.environment().after(POLL_NANOS, () -> context.execute(() -> removing(slot, gone, dueNanos)));
+            return;
+        }
         Update update = new Update(slot, gone);
         updates.put(slot.number(), update);
-        if (!context.isServing()) {
+        if (!context.isServing() || isNeeded && !state.isDurable()) {
             models.followLevels();
             context.finish(End.MUST_REJOIN, "model '" + slot.name() + "' is being replaced at " + context.self());
             return;

@@ -154,22 +154,24 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     }
 
     /**
-     * Another version was added.
+     * Replaces the stand-in of a protocol that is installed, if there is a stand-in.
      *
-     * @param hadFailed whether the version before had failed
+     * @param wasUnusable whether the protocol had failed, or was given up
      * @param back completes with true when it works, or is not needed
      */
-    void added(ProtocolFactory factory, boolean hadFailed, CompletableFuture<Boolean> back) {
-        if ((hadFailed || state.isDurable() && absent().isPresent()) && context.isJoining()) {
-            context.finish(End.MUST_REJOIN, "protocol '" + factory.type() + "' was updated");
+    void installed(ProtocolFactory factory, boolean wasUnusable, CompletableFuture<Boolean> back) {
+        boolean hasStandIn = absent().filter(factory.type()::equals).isPresent();
+        if (context.isJoining() && (wasUnusable || hasStandIn && state.isDurable())) {
+            context.finish(End.MUST_REJOIN, "protocol '" + factory.type() + "' was installed");
         }
         epochs.dropStandIn();
-        if (context.hasEnded() || absent().filter(factory.type()::equals).isEmpty()) {
+        if (context.hasEnded() || !hasStandIn) {
             back.complete(true);
             return;
         }
-        Optional<String> clash = new ModuleVersion(factory.type(), factory.wire())
-                .mismatch("protocol", state.stack().factory().wire());
+        Optional<String> clash = Optional.of(state.stack().factory().wire())
+                .filter(wire -> !wire.equals(ProtocolStandIn.UNKNOWN))
+                .flatMap(wire -> new ModuleVersion(factory.type(), factory.wire()).mismatch("protocol", wire));
         if (clash.isPresent()) {
             LOG.error("CONSORT-H605 group={} {}", context.name(), clash.get());
             back.complete(true);

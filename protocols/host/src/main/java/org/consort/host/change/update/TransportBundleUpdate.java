@@ -172,11 +172,6 @@ public final class TransportBundleUpdate {
         sender.send(from.id, FrameKind.AWAY_HEARD, new ByteWriter().putLong(its), nowNanos);
     }
 
-    /** The next transport is available, and the group's thread runs again. */
-    void resumed() {
-        context.statusChanged();
-    }
-
     /** A link is up. A node that was told that this member is away is told that it is back. */
     public void linked(MemberId peer) {
         if (wasAway && removal.isEmpty()) {

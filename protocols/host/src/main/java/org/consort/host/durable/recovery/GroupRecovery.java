@@ -158,9 +158,10 @@ public final class GroupRecovery implements MembershipListener {
     private void restore(LogReader.Found log) {
         EpochBoundary last = log.last();
         String transport = last.stack().transport();
-        // The group may have moved to TLS while this node was down. The node can find that out only with its state.
+        // The group may have left a transport that this node can't use. The node can find that out only with its state.
         if (!context.notes().takeRedirected()
                 && !transport.equals(state.mainPath().transport)
+                && redirect.isPossible(transport)
                 && !redirect.lacksRequiredTls(transport)) {
             wantedTransport = transport;
             return;
@@ -229,7 +230,7 @@ public final class GroupRecovery implements MembershipListener {
         storage.reopen(log.files(), isLogUnread ? 0 : log.snapshot().bytes(), log.last());
         if (isLogUnread) {
             storage.attach(new ProtocolStandIn.Instance());
-            parkFailedProtocol();
+            parkProtocol();
             return;
         }
         try {
@@ -247,7 +248,7 @@ public final class GroupRecovery implements MembershipListener {
             startFromSnapshot();
         } else if (hasProtocolFailed() && !state.isEpochEnding()) {
             copyTail();
-            parkFailedProtocol();
+            parkProtocol();
         }
     }
 
@@ -303,7 +304,7 @@ public final class GroupRecovery implements MembershipListener {
     private void beginLog(List<byte[]> records) {
         ResolvedStack stack = state.stack();
         if (hasProtocolFailed() || stack.factory() instanceof ProtocolStandIn) {
-            parkFailedProtocol();
+            parkProtocol();
             return;
         }
         resume(state.view(), state.lastIndex(), protocol -> {
@@ -356,11 +357,15 @@ public final class GroupRecovery implements MembershipListener {
         storage.suspend();
     }
 
-    private void parkFailedProtocol() {
-        parked = "this node keeps the group's log, and waits for a running member. "
-                + (isLogUnread ? "Don't restart it, because the protocol can't read the log. " : "")
-                + "If there is no member, install a corrected bundle, or continue with another durable protocol, for example: consort shell \"stack set "
-                + context.name() + " quorum storage=durable --force\"";
+    private void parkProtocol() {
+        parked = !hasProtocolFailed()
+                ? "this node keeps the group's log, and waits for protocol '"
+                        + state.namedStack().protocol()
+                        + "' to be installed, or for a running member with another protocol"
+                : "this node keeps the group's log, and waits for a running member. "
+                        + (isLogUnread ? "Don't restart it, because the protocol can't read the log. " : "")
+                        + "If there is no member, install a corrected bundle, or continue with another durable protocol, for example: consort shell \"stack set "
+                        + context.name() + " quorum storage=durable --force\"";
         stopProtocol();
     }
 
@@ -678,7 +683,7 @@ public final class GroupRecovery implements MembershipListener {
         return hasProtocolFailed() && !parked.isEmpty();
     }
 
-    /** Whether this node's log may have entries after its state that a failed protocol can't read. */
+    /** Whether this node's log may have entries after its state that a failed or missing protocol can't read. */
     public boolean isLogUnread() {
         return hasLog() && isLogUnread;
     }

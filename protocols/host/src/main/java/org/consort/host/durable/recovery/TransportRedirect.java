@@ -30,7 +30,7 @@ public final class TransportRedirect {
 
     /** Whether this node has such a transport. */
     public boolean isPossible(String transport) {
-        return context.modules().hasTransport(transport);
+        return context.modules().hasTransport(transport) && !context.modules().isTransportAway(transport);
     }
 
     /** Whether this node requires TLS, and has no open transport of this name with TLS. */

@@ -66,11 +66,12 @@ public record GroupContext(
                 .toList();
     }
 
-    /** Whether this protocol has failed, and is gone or can't even read its log. */
+    /** Whether this protocol is missing, or has failed and can't even read its log. */
     public boolean isLogUnreadable(String protocol) {
-        return status.failureOf(protocol)
-                .filter(failure -> failure.isLogUnreadable() || modules.isAway(protocol))
-                .isPresent();
+        return modules.isAway(protocol)
+                || status.failureOf(protocol)
+                        .filter(failure -> failure.isLogUnreadable())
+                        .isPresent();
     }
 
     /** Adds the statistics of the counters and callbacks, by name. */

@@ -52,6 +52,10 @@ public final class StackValidator {
         if (found.isEmpty() || modules.isGivenUp(wanted.protocol())) {
             return Optional.of(notInstalled(wanted.protocol()));
         }
+        if (found.get().factory() instanceof ProtocolStandIn && !isSame(found.get(), present)) {
+            // A stand-in can neither validate settings nor say whether they are durable.
+            return Optional.of("protocol '" + wanted.protocol() + "' is being replaced there; try again");
+        }
         Optional<ProtocolFailure> failure = context.status().failureOf(wanted.protocol());
         if (isVoted && failure.isPresent()) {
             // The proposal that made it hang may still be open.
@@ -65,7 +69,7 @@ public final class StackValidator {
                     && found.get().factory().isDurable(found.get().settings())) {
                 checkSpace();
             }
-            boolean deletesLog = hasLog && !present.isInMemory() && !isDurable(found.get(), present);
+            boolean deletesLog = hasLog && !present.isInMemory() && !keepsLog(found.get());
             return deletesLog && !(isVoted && isExplicit(found.get(), present))
                     ? Optional.of("the group's log is on disk, and this stack would delete it. To keep the log, use the"
                             + " settings " + new TreeMap<>(present.settings().values()) + ". To give it up, first"
@@ -113,10 +117,13 @@ public final class StackValidator {
      * The stand-in of a protocol that is being updated can't say whether it is durable: the next version stores records
      * if the previous one did.
      */
-    private static boolean isDurable(ResolvedStack next, ResolvedStack present) {
-        boolean same = next.factory().type().equals(present.factory().type())
+    private static boolean keepsLog(ResolvedStack next) {
+        return next.isDurable() || next.factory() instanceof ProtocolStandIn;
+    }
+
+    private static boolean isSame(ResolvedStack next, ResolvedStack present) {
+        return next.factory().type().equals(present.factory().type())
                 && next.settings().values().equals(present.settings().values());
-        return next.factory().isDurable(next.settings()) || same && next.factory() instanceof ProtocolStandIn;
     }
 
     private String notInstalled(String protocol) {

@@ -79,7 +79,7 @@ public final class GroupModels {
         onChange.run();
     }
 
-    List<ModelSlot> slots() {
+    public List<ModelSlot> slots() {
         return slots;
     }
 
@@ -104,11 +104,6 @@ public final class GroupModels {
                 .filter(ModelSlot::isEnabled)
                 .map(slot -> new ModuleVersion(slot.name(), slot.wireVersion()).toString())
                 .toList();
-    }
-
-    /** The slot that has this version of a model now. */
-    public Optional<ModelSlot> slotOf(ModelFactory present) {
-        return slots.stream().filter(slot -> slot.isOf(present)).findFirst();
     }
 
     ModelSlot slot(int number) {

@@ -15,6 +15,7 @@ import org.consort.spi.WireVersion;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.model.StateMachine;
+import org.jspecify.annotations.Nullable;
 
 /** The slot of one model in a group at this node. It stays while versions of the model come and go. Any thread. */
 public final class ModelSlot {
@@ -108,8 +109,9 @@ public final class ModelSlot {
         return model;
     }
 
-    synchronized boolean isOf(Object module) {
-        return factory.isPresent() && factory.get() == module;
+    /** Whether it has a version other than the preferred version, which is null if none is installed. */
+    public synchronized boolean isOutdated(@Nullable ModelFactory preferred) {
+        return factory.isPresent() && factory.get() != preferred;
     }
 
     /** Whether another version can take over: its API must have exactly the type that users hold. */

@@ -4,10 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.consort.host.base.network.UpdatableTransport;
 import org.consort.host.base.security.GroupSecurity;
 import org.consort.spi.WireVersion;
@@ -16,23 +15,31 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
 /**
- * One group's transports, its models until they are created, and all protocols of the node. A protocol that was here
- * once always has a stand-in: its bundle may vanish at any moment, even between a vote for it and its first epoch, and
- * the group may learn of that only afterwards. Thread-safe.
+ * The modules of a node, as one group sees them. A protocol that was here once always has a stand-in: its bundle may
+ * vanish at any moment, even between a vote for it and its first epoch, and the group may learn of that only
+ * afterwards. In a container, every missing protocol has a stand-in. Thread-safe.
  */
 public final class GroupModules {
 
     private final ModuleRegistry registry;
     private final GroupSecurity security;
-    private final Map<String, WireVersion> seen = new ConcurrentHashMap<>();
-    private final Set<String> givenUp = ConcurrentHashMap.newKeySet();
     private final Map<String, UpdatableTransport> transports = new TreeMap<>();
-    private List<ModelFactory> abstractions;
 
-    public GroupModules(ModuleRegistry registry, List<ModelFactory> abstractions, GroupSecurity security) {
+    /** The version of each protocol that the group may be using, by type. */
+    private final Map<String, ProtocolFactory> protocols = new TreeMap<>();
+
+    /** The wire version of each protocol that is installed, or is expected to come back. */
+    private final Map<String, WireVersion> expected = new TreeMap<>();
+
+    private final Map<String, WireVersion> givenUp = new TreeMap<>();
+    private final List<ModelFactory> ownModels;
+
+    /** @param ownModels the models that the caller of {@code join} has provided */
+    public GroupModules(ModuleRegistry registry, List<ModelFactory> ownModels, GroupSecurity security) {
         this.registry = registry;
         this.security = security;
-        this.abstractions = abstractions;
+        this.ownModels = new CopyOnWriteArrayList<>(ownModels);
+        registry.protocolTypes().forEach(this::adoptProtocol);
     }
 
     /**
@@ -84,66 +91,98 @@ public final class GroupModules {
         return open;
     }
 
-    /** The replaceable transport that this transport is behind now. */
-    public synchronized Optional<UpdatableTransport> transportOf(Transport transport) {
-        return transports.values().stream().filter(each -> each.isOf(transport)).findFirst();
+    /** Whether the group has used this transport, and waits for another version of it. */
+    public synchronized boolean isTransportAway(String name) {
+        return hasReplaceable(name) && replaceable(name).isAway();
     }
 
-    /** The replaceable transport that waits for this version; empty if this version would expose the group. */
-    public synchronized Optional<UpdatableTransport> transportFor(Transport next) {
-        Map<String, Transport> present = registry.openTransports();
-        return transports.entrySet().stream()
-                .filter(each -> each.getValue().isAway() && present.get(each.getKey()) == next)
-                .filter(each -> security.exposure(each.getKey(), next).isEmpty())
-                .map(Map.Entry::getValue)
-                .findFirst();
+    /** The transports that the group has used at this node, with or without an installed version. */
+    public synchronized List<UpdatableTransport> usedTransports() {
+        return List.copyOf(transports.values());
     }
 
-    /**
-     * The models that this group has, sorted by name. They are returned only once, so that nothing here refers to a
-     * version that is removed later.
-     */
-    public synchronized List<ModelFactory> takeAbstractions() {
-        List<ModelFactory> all = abstractions;
-        abstractions = List.of();
+    /** The installed version of a transport; empty if there is none, or if it would expose the group. */
+    public Optional<Transport> installedTransport(String name) {
+        return Optional.ofNullable(registry.openTransports().get(name))
+                .filter(transport -> security.exposure(name, transport).isEmpty());
+    }
+
+    /** Whether a transport still has a version that is no longer installed. */
+    public boolean isOutdated(UpdatableTransport transport) {
+        return !transport.isAway() && !transport.isOf(registry.openTransports().get(transport.name()));
+    }
+
+    /** The preferred version of each installed model, by name. */
+    public SortedMap<String, ModelFactory> installedModels() {
+        SortedMap<String, ModelFactory> all = new TreeMap<>();
+        ownModels.forEach(factory -> all.put(factory.name(), factory));
+        registry.abstractions().forEach(factory -> all.putIfAbsent(factory.name(), factory));
         return all;
     }
 
-    /** The protocol of this type, if it is installed now; a stand-in if it was. */
-    public Optional<ProtocolFactory> protocol(String type) {
-        Optional<ProtocolFactory> present = registry.protocol(type);
-        present.ifPresent(this::remember);
-        return present.isPresent()
-                ? present
-                : Optional.ofNullable(seen.get(type)).map(wire -> new ProtocolStandIn(type, wire));
+    /** If the caller of {@code join} has provided this module, it no longer counts as installed. */
+    public void withdraw(Object module) {
+        ownModels.removeIf(own -> own == module);
+    }
+
+    /** The protocol of this type if the group can use it now, or else its stand-in. */
+    public synchronized Optional<ProtocolFactory> protocol(String type) {
+        WireVersion wire = expected.getOrDefault(type, givenUp.get(type));
+        if (wire == null && !registry.isDynamic()) {
+            return Optional.empty();
+        }
+        return usable(type)
+                .or(() -> Optional.of(
+                        new ProtocolStandIn(type, Objects.requireNonNullElse(wire, ProtocolStandIn.UNKNOWN))));
+    }
+
+    private Optional<ProtocolFactory> usable(String type) {
+        return registry.protocol(type).filter(preferred -> preferred == protocols.get(type));
     }
 
     /** The types of the protocols that are installed now, or are expected to come back; sorted. */
-    public List<String> protocolTypes() {
-        Set<String> all = new TreeSet<>(seen.keySet());
-        all.removeAll(givenUp);
-        all.addAll(registry.protocolTypes());
-        return List.copyOf(all);
+    public synchronized List<String> protocolTypes() {
+        return List.copyOf(expected.keySet());
     }
 
-    /** This version is being removed: from now on, a stand-in takes the place of its type. */
-    public void remember(ProtocolFactory version) {
-        seen.put(version.type(), version.wire());
-        givenUp.remove(version.type());
+    /** The types of the protocols that are installed now; sorted. */
+    public List<String> installedProtocolTypes() {
+        return registry.protocolTypes();
     }
 
-    /** No other version of this type is expected any more. */
-    public void giveUp(String type) {
-        givenUp.add(type);
+    /** Forgets and returns the versions that were removed, or have a higher version beside them. */
+    public synchronized List<ProtocolFactory> takeOutdatedProtocols() {
+        List<ProtocolFactory> outdated =
+                protocols.values().stream().filter(each -> isAway(each.type())).toList();
+        outdated.forEach(each -> protocols.remove(each.type()));
+        return outdated;
     }
 
-    /** Whether a stand-in currently replaces this type. */
-    public boolean isAway(String type) {
-        return seen.containsKey(type) && registry.protocol(type).isEmpty();
+    /** Lets the group use the preferred version of a protocol. Returns false if the group still has some version. */
+    public synchronized boolean adoptProtocol(String type) {
+        Optional<ProtocolFactory> next = registry.protocol(type).filter(any -> !protocols.containsKey(type));
+        next.ifPresent(factory -> {
+            protocols.put(type, factory);
+            expected.put(type, factory.wire());
+            givenUp.remove(type);
+        });
+        return next.isPresent();
+    }
+
+    /** No other version of this type is expected any more, unless the group has one already. */
+    public synchronized void giveUp(String type) {
+        if (!protocols.containsKey(type) && expected.containsKey(type)) {
+            givenUp.put(type, expected.remove(type));
+        }
+    }
+
+    /** Whether the group can't use this protocol now. */
+    public synchronized boolean isAway(String type) {
+        return usable(type).isEmpty();
     }
 
     /** Whether this type is missing and not expected to come back. */
-    public boolean isGivenUp(String type) {
-        return givenUp.contains(type) && registry.protocol(type).isEmpty();
+    public synchronized boolean isGivenUp(String type) {
+        return !expected.containsKey(type);
     }
 }

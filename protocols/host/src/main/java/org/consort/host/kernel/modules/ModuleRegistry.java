@@ -46,8 +46,13 @@ public interface ModuleRegistry {
                 .toList();
     }
 
-    /** The models installed now. */
+    /** The models installed now; of two with the same name, the first is used. */
     List<ModelFactory> abstractions();
+
+    /** Whether a module that is missing now may be installed later. */
+    default boolean isDynamic() {
+        return false;
+    }
 
     /** The node is closed: closes what belongs to it alone. */
     void close();

@@ -18,13 +18,16 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
- * Stands in for a protocol while its bundle is updated: a member may enter an epoch with it, and takes part in that
+ * Stands in for a protocol while its bundle is missing: a member may enter an epoch with it, and takes part in that
  * epoch only once the next version is installed.
  *
  * @param type of the protocol that it stands in for
  * @param wire the wire version that the removed version used
  */
 public record ProtocolStandIn(String type, WireVersion wire) implements ProtocolFactory {
+
+    /** The wire version of a protocol that was never installed at this node. */
+    public static final WireVersion UNKNOWN = new WireVersion(0, 0);
 
     /** The next version validates them. */
     @Override

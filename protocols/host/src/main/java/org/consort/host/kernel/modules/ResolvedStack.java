@@ -16,6 +16,11 @@ public record ResolvedStack(ProtocolFactory factory, Settings settings, NetworkP
         return new ProtocolStack(factory.type(), transport, settings.values());
     }
 
+    /** Whether it certainly keeps a log on disk. */
+    public boolean isDurable() {
+        return factory.isDurable(settings);
+    }
+
     /** Whether it certainly keeps no log on disk. The stand-in of a protocol that is being updated can't say that. */
     public boolean isInMemory() {
         return !(factory instanceof ProtocolStandIn) && !factory.isDurable(settings);

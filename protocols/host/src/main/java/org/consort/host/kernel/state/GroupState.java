@@ -30,7 +30,6 @@ import org.consort.host.kernel.log.Reassembler;
 import org.consort.host.kernel.log.StateMachineLookup;
 import org.consort.host.kernel.log.SubmissionIds;
 import org.consort.host.kernel.log.VersionLevels;
-import org.consort.host.kernel.modules.MissingProtocol;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.peers.NetworkPaths;
 import org.consort.spi.ByteReader;
@@ -99,7 +98,7 @@ public final class GroupState implements GroupSnapshot.Source {
                 "group " + context.name(), context.group().requestedSettings().settings());
         this.stack = stackOf(
                         new ProtocolStack(configured, settings.under(configured).values()))
-                .orElse(new ResolvedStack(MissingProtocol.INSTANCE, settings, mainPath()));
+                .orElseThrow();
     }
 
     // ---- the log
@@ -135,6 +134,14 @@ public final class GroupState implements GroupSnapshot.Source {
     /** Whether the log of the present epoch has begun on disk. */
     public boolean isOnDisk() {
         return storage.isDurable() && storage.hasBegun();
+    }
+
+    /** Whether this member has voted for a durable stack, or has one, and has yet to write its first snapshot. */
+    public boolean awaitsFirstSnapshot() {
+        return isDurable()
+                ? !isOnDisk()
+                : stack.isInMemory()
+                        && epochs.prepared().filter(ResolvedStack::isDurable).isPresent();
     }
 
     public boolean isDiskFailing() {
@@ -390,7 +397,14 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Why this member could not continue with another stack in a view; empty if it could. */
     public Optional<String> refusal(ProtocolStack wanted, View view) {
-        return validator.refusal(wanted, view, stack, isDurable(), true);
+        return validator
+                .refusal(wanted, view, stack, isDurable(), true)
+                .or(() -> missingModel()
+                        .filter(why -> stack.isInMemory()
+                                && stackOf(wanted)
+                                        .filter(ResolvedStack::isDurable)
+                                        .isPresent())
+                        .map(why -> why + ", so the state can't be written to disk; try again"));
     }
 
     /** Why this member could not be forced to continue alone with another stack; empty if it could. */

@@ -43,7 +43,7 @@ class GroupModulesTest implements ModuleRegistry {
         Transport next = new Port("tcp", "a:1", isExposed);
         installed.put("second", next);
 
-        assertEquals(isExposed, modules.transportFor(next).isEmpty());
+        assertEquals(isExposed, modules.installedTransport("second").isEmpty());
     }
 
     @Override

@@ -1,0 +1,143 @@
+package org.consort.testkit.sim;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.consort.Group;
+import org.consort.host.kernel.modules.ModuleRegistry;
+import org.consort.spi.Settings;
+import org.consort.spi.WireVersion;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.spi.transport.Transport;
+
+/** The bundles that are active in the container of a {@link SimMachine}. The highest version of each is preferred. */
+final class SimBundles implements ModuleRegistry {
+
+    /** One start of one version of a module. */
+    static final class Bundle {
+        final SimMachine.Module module;
+        final int version;
+        Object service = "";
+        boolean isUsed;
+        boolean isStopped;
+        boolean isUsedAfterStop;
+
+        Bundle(SimMachine.Module module, int version) {
+            this.module = module;
+            this.version = version;
+        }
+
+        private void use() {
+            isUsed = true;
+            isUsedAfterStop |= isStopped;
+        }
+    }
+
+    private record WatchedModel(ModelFactory real, Bundle bundle) implements ModelFactory {
+        @Override
+        public String name() {
+            return real.name();
+        }
+
+        @Override
+        public Class<?> type() {
+            return real.type();
+        }
+
+        @Override
+        public WireVersion wire() {
+            return real.wire();
+        }
+
+        @Override
+        public int requiredLevel(ByteBuffer payload) {
+            bundle.use();
+            return real.requiredLevel(payload);
+        }
+
+        @Override
+        public Model create(Settings settings, Group group) {
+            bundle.use();
+            return real.create(settings, group);
+        }
+    }
+
+    private final List<Bundle> active = new ArrayList<>();
+
+    /** Starts a bundle. Unless it is watched, its service is the factory itself, which is faster. */
+    Bundle start(SimMachine.Module module, int version, Object real, boolean isWatched) {
+        Bundle bundle = new Bundle(module, version);
+        if (isWatched && real instanceof ModelFactory model) {
+            bundle.service = new WatchedModel(model, bundle);
+        } else if (isWatched && real instanceof ProtocolFactory protocol) {
+            bundle.service = new InterceptedProtocol(protocol.type(), protocol, (node, method) -> bundle.use());
+        } else {
+            bundle.service = real;
+            bundle.isUsed = true;
+        }
+        active.add(bundle);
+        active.sort(Comparator.comparingInt(each -> -each.version));
+        return bundle;
+    }
+
+    void remove(Bundle bundle) {
+        active.remove(bundle);
+    }
+
+    /** The active versions of a module, highest first. */
+    List<Bundle> versions(SimMachine.Module module) {
+        return active.stream().filter(each -> each.module.equals(module)).toList();
+    }
+
+    private <T> List<T> services(Class<T> type) {
+        return active.stream()
+                .map(each -> each.service)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
+    }
+
+    private Optional<Transport> transport() {
+        return services(Transport.class).stream().findFirst();
+    }
+
+    @Override
+    public Transport transport(String type) {
+        return transport().orElseThrow(() -> new IllegalArgumentException("there is no transport '" + type + "'"));
+    }
+
+    @Override
+    public boolean hasTransport(String type) {
+        return openTransports().containsKey(type);
+    }
+
+    @Override
+    public Map<String, Transport> openTransports() {
+        return transport().map(open -> Map.of(SimTransport.TYPE, open)).orElse(Map.of());
+    }
+
+    @Override
+    public List<ProtocolFactory> protocols() {
+        return services(ProtocolFactory.class);
+    }
+
+    @Override
+    public List<ModelFactory> abstractions() {
+        return services(ModelFactory.class);
+    }
+
+    @Override
+    public boolean isDynamic() {
+        return true;
+    }
+
+    @Override
+    public void close() {
+        // The machine closes the channels of all versions of its transport.
+    }
+}
