@@ -30,7 +30,7 @@
   </dependencies>
 
   <build>
-    <!-- The template's protocol tests this module. It must pass the whole contract, and the same checks as our own code. -->
+    <!-- The two example protocols test this module. They must pass the whole contract, and the same checks as our own code. -->
     <testSourceDirectory>${project.basedir}/../../docs/templates/protocol/src</testSourceDirectory>
     <plugins>
       <plugin>
@@ -42,6 +42,7 @@
             <configuration>
               <compileSourceRoots>
                 <root>${project.build.testSourceDirectory}</root>
+                <root>${project.basedir}/../../docs/templates/token/src</root>
                 <root>${project.basedir}/src/test/java</root>
               </compileSourceRoots>
             </configuration>
@@ -52,8 +53,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The template's transcripts are there. -->
+          <!-- The examples' transcripts are there. -->
           <workingDirectory>${project.basedir}/../../docs/templates/protocol</workingDirectory>
+          <systemPropertyVariables>
+            <token.directory>${project.basedir}/../../docs/templates/token</token.directory>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

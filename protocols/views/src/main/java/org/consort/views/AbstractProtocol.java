@@ -31,9 +31,13 @@ import org.consort.spi.transport.Channel.Offer;
  *   <li>a block is {@linkplain ViewLog#markStable marked stable} only when every member of the view holds it.
  * </ul>
  *
- * <p>During a view change, {@link #receive} and {@link #sendPending} are not called, and no other method may change the
- * log. The members that continue deliver the longest of their logs. The next view starts with empty logs, and with the
- * blocks that were not delivered.
+ * <p>During a view change, {@link #receive}, {@link #sendPending} and {@link #timerExpired} are not called, and no
+ * other method may change the log. The members that continue deliver the longest of their logs. The next view starts
+ * with empty logs, and with the blocks that were not delivered.
+ *
+ * <p>The view changes when any member suspects another one, so the subclass may use the links between all members. If
+ * one member decides the order, override {@link #leader} to name it, and add it to the {@link #statistics} as
+ * {@code TYPE.leader}.
  *
  * <p>All methods run on the group's thread, and must be deterministic, as {@link Protocol} describes. Nothing is stored
  * on disk, so such a protocol can't run a durable group.
@@ -54,6 +58,9 @@ public abstract class AbstractProtocol implements Protocol {
     private long stableAtLastProgress;
     private int resends;
     private long resendAtNanos = Long.MAX_VALUE;
+    private long timerAtNanos = Long.MAX_VALUE;
+    /** The time of the host's current call. */
+    private long callNanos;
 
     /**
      * Creates a protocol that has not started.
@@ -105,6 +112,9 @@ public abstract class AbstractProtocol implements Protocol {
      * {@linkplain ProtocolContext#complain complains} about such peers.
      */
     protected abstract boolean isWaitingFor(MemberId peer);
+
+    /** Called once when the delay of {@link #setTimer} has passed. {@link #sendPending} follows. Does nothing here. */
+    protected void timerExpired() {}
 
     // What a subclass uses.
 
@@ -158,9 +168,29 @@ public abstract class AbstractProtocol implements Protocol {
         own.send(sender);
     }
 
+    /** Whether {@link #sendOwnBlocks} has a block to pass to its sender. */
+    protected final boolean hasUnsentBlocks() {
+        return own.hasUnsent();
+    }
+
     /** Makes {@link #sendOwnBlocks} begin again with this member's oldest undelivered block. */
     protected final void resendOwnBlocks() {
         own.resend();
+    }
+
+    /**
+     * Arranges a call of {@link #timerExpired}, and cancels the call that was arranged before. A view change cancels
+     * the call too, so set the timer again in {@link #beginView}.
+     *
+     * @param delayNanos from now; {@link Long#MAX_VALUE} only cancels
+     * @throws IllegalArgumentException if the delay is not positive
+     */
+    protected final void setTimer(long delayNanos) {
+        if (delayNanos < 1) {
+            throw new IllegalArgumentException("the timer's delay must be at least 1 ns, not " + delayNanos);
+        }
+        long atNanos = callNanos + delayNanos;
+        timerAtNanos = delayNanos == Long.MAX_VALUE || atNanos < callNanos ? Long.MAX_VALUE : atNanos;
     }
 
     // What the host calls.
@@ -187,6 +217,7 @@ public abstract class AbstractProtocol implements Protocol {
 
     @Override
     public final void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
+        callNanos = nowNanos;
         views.take(from, new ByteReader(slab, offset, length), nowNanos)
                 .filter(in -> !views.isFrozen() && !from.equals(self))
                 .ifPresent(in -> receive(from, in));
@@ -194,6 +225,7 @@ public abstract class AbstractProtocol implements Protocol {
 
     @Override
     public final void burstEnd(long nowNanos) {
+        callNanos = nowNanos;
         if (views.isFrozen()) {
             // This may complete the view change.
             views.burstEnd(nowNanos);
@@ -207,6 +239,7 @@ public abstract class AbstractProtocol implements Protocol {
 
     @Override
     public final void linkUp(MemberId peer, long nowNanos) {
+        callNanos = nowNanos;
         if (view().contains(peer)) {
             resendTo(peer);
         }
@@ -242,15 +275,24 @@ public abstract class AbstractProtocol implements Protocol {
 
     @Override
     public final void deadline(long nowNanos) {
+        callNanos = nowNanos;
         views.deadline(nowNanos);
         if (nowNanos >= resendAtNanos) {
             resend(nowNanos);
+        }
+        if (nowNanos >= timerAtNanos) {
+            timerAtNanos = Long.MAX_VALUE;
+            if (!views.isFrozen()) {
+                timerExpired();
+            }
         }
     }
 
     @Override
     public final long nextDeadlineNanos() {
-        return context.isOut() ? Long.MAX_VALUE : Math.min(views.nextDeadlineNanos(), resendAtNanos);
+        return context.isOut()
+                ? Long.MAX_VALUE
+                : Math.min(views.nextDeadlineNanos(), Math.min(resendAtNanos, timerAtNanos));
     }
 
     @Override
@@ -344,7 +386,9 @@ public abstract class AbstractProtocol implements Protocol {
 
         @Override
         public void begin(View view, long nowNanos) {
+            callNanos = nowNanos;
             nextIndex = Math.max(nextIndex, view.index() + 1);
+            timerAtNanos = Long.MAX_VALUE;
             own.renumber();
             log.clear();
             beginView();

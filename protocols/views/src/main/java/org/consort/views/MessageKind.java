@@ -8,7 +8,10 @@ import java.util.Optional;
 enum MessageKind {
     /** A frame of the {@link BlockOrdering}. */
     ORDERING(0x60),
-    /** To the coordinator: who wants to join or leave, or that this member is frozen and nobody leads a view change. */
+    /**
+     * To the coordinator: whom this member suspects, who wants to join or leave, or that this member is frozen and
+     * nobody leads a view change.
+     */
     REQUEST(0x61),
     /** From the coordinator: freeze, and report what you hold. */
     FLUSH(0x62),

@@ -27,6 +27,10 @@ final class OwnBlocks {
         return blocks.isEmpty();
     }
 
+    boolean hasUnsent() {
+        return sent < delivered + blocks.size() && !blocks.isEmpty();
+    }
+
     int size() {
         return blocks.size();
     }

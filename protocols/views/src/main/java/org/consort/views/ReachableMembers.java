@@ -63,6 +63,28 @@ final class ReachableMembers {
         return there;
     }
 
+    /** The members that are suspected or dead. */
+    Set<MemberId> unreachable(View view) {
+        Set<MemberId> missing = new LinkedHashSet<>();
+        view.members().stream().map(Member::id).filter(this::isOut).forEach(missing::add);
+        return missing;
+    }
+
+    /**
+     * The reachable members without one end of each broken link; empty if they are not a quorum. A single suspect is
+     * left out. A reporter with several suspects is left out itself, since that keeps more members.
+     */
+    Optional<Set<MemberId>> withoutBrokenLinks(View view, MemberId reporter, Set<MemberId> itsSuspects) {
+        Set<MemberId> withoutSuspects = reachable(view);
+        withoutSuspects.removeAll(itsSuspects);
+        Set<MemberId> withoutReporter = reachable(view);
+        withoutReporter.remove(reporter);
+        List<Set<MemberId>> choices = itsSuspects.size() == 1
+                ? List.of(withoutSuspects, withoutReporter)
+                : List.of(withoutReporter, withoutSuspects);
+        return choices.stream().filter(members -> isQuorum(view, members)).findFirst();
+    }
+
     /** How many other members may be alive. */
     int silentBeside(View view, Set<MemberId> members) {
         return (int) view.members().stream()

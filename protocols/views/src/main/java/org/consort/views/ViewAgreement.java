@@ -24,6 +24,10 @@ import org.consort.spi.protocol.GatedContext;
  * before. When all have accepted, the next view is decided. This is single-decree Paxos (Lamport 1998) in each view,
  * with the quorums of the policy. A ballot takes two round trips. When a member is lost, the coordinator starts again
  * with a higher ballot.
+ *
+ * <p>Every member's suspicions count. A member whose suspicions last reports them to its coordinator. If the
+ * coordinator reaches all members, a link between two other members is broken, and the coordinator proposes a view
+ * without one end of the link.
  */
 public final class ViewAgreement {
 
@@ -53,6 +57,7 @@ public final class ViewAgreement {
     private Optional<ExclusionNotice> notice = Optional.empty();
     private int failedRounds;
     private long retryAt = Long.MAX_VALUE;
+    private long suspectsChangedAt;
 
     /**
      * A proposal that this member has received and not accepted yet.
@@ -152,6 +157,7 @@ public final class ViewAgreement {
     /** The failure detector suspects a member, or no longer does. */
     public void suspect(MemberId peer, boolean suspected, long nowNanos) {
         if (reachable.suspect(peer, suspected) && view().contains(peer)) {
+            suspectsChangedAt = nowNanos;
             reconsider(suspected, nowNanos);
         }
     }
@@ -159,6 +165,7 @@ public final class ViewAgreement {
     /** A member is proven dead. */
     public void crashed(MemberId peer, long nowNanos) {
         if (reachable.crashed(peer) && view().contains(peer)) {
+            suspectsChangedAt = nowNanos;
             reconsider(true, nowNanos);
         }
     }
@@ -232,20 +239,30 @@ public final class ViewAgreement {
             context.stalled("");
             return;
         }
-        retryAt = now + RETRY_NANOS + view().rankOf(self) * RANK_NANOS;
+        scheduleRetry(now);
         Set<MemberId> there = reachable.reachable(view());
         there.add(self);
         boolean mayGoOn = reachable.isQuorum(view(), there);
         context.stalled(mayGoOn ? "" : reachable.noQuorumReason(view(), there));
         MemberId leader = reachable.coordinator(view()).orElse(self);
         if (!leader.equals(self)) {
-            Frame frame = frame(MessageKind.REQUEST);
-            joinsAndLeaves.write(
-                    frame, joinsAndLeaves.isLeaving(self) && mayLeave(self), frozen ? promised.attempt() : 0);
-            context.send(leader, frame);
+            request(leader, now);
         } else if (mayGoOn) {
             coordinate(there, now);
         }
+    }
+
+    private void scheduleRetry(long now) {
+        retryAt = now + RETRY_NANOS + view().rankOf(self) * RANK_NANOS;
+    }
+
+    private void request(MemberId coordinator, long now) {
+        Frame frame = frame(MessageKind.REQUEST);
+        // Suspicions come and go one by one when a partition begins or heals. Only those that last show a broken link.
+        boolean haveLasted = now - suspectsChangedAt >= RETRY_NANOS;
+        Ranks.write(frame, haveLasted ? reachable.unreachable(view()) : Set.of(), view());
+        joinsAndLeaves.write(frame, joinsAndLeaves.isLeaving(self) && mayLeave(self), frozen ? promised.attempt() : 0);
+        context.send(coordinator, frame);
     }
 
     private boolean isNeeded() {
@@ -291,8 +308,17 @@ public final class ViewAgreement {
     }
 
     private void readRequest(MemberId from, ByteReader in, long now) {
+        Set<MemberId> suspects = Ranks.read(in, view());
+        in.check(!from.equals(self) && !suspects.contains(self), "a request to a member that is not its coordinator");
         // The sender is frozen by a ballot that nobody leads any more. Only another view change unfreezes it.
         orphanedAttempt = Math.max(orphanedAttempt, joinsAndLeaves.read(from, in, view()));
+        // A view change that has begun comes first. The sender repeats its request if it still has suspects afterwards.
+        if (!suspects.isEmpty() && retryAt == Long.MAX_VALUE) {
+            reachable.withoutBrokenLinks(view(), from, suspects).ifPresent(asked -> {
+                scheduleRetry(now);
+                coordinate(asked, now);
+            });
+        }
         reconsider(false, now);
     }
 

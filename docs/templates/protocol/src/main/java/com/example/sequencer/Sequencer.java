@@ -87,6 +87,14 @@ final class Sequencer extends AbstractProtocol {
         return isSequencer() && followers.get(peer).acknowledged() < log().end();
     }
 
+    /** Tells monitoring and the console that this protocol has a leader. */
+    @Override
+    public Map<String, String> statistics() {
+        Map<String, String> statistics = super.statistics();
+        statistics.put(SequencerFactory.TYPE + ".leader", sequencer().toString());
+        return statistics;
+    }
+
     // The sequencer's part.
 
     private void receiveSubmit(MemberId from, ByteReader in) {

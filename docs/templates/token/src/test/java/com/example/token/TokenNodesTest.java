@@ -1,0 +1,41 @@
+package com.example.token;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.consort.ProtocolStack;
+import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.RandomSchedules;
+import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Test;
+
+/** Runs the protocol in whole nodes, and changes the stack while faults happen: this tests the handover between epochs. */
+class TokenNodesTest {
+
+    private static final int SEEDS = Seeds.scaled(15);
+
+    @Test
+    void nodes_change_their_settings_while_all_else_goes_wrong() {
+        ClusterSim.Plan plan = new ClusterSim.Plan(new TokenFactory(), List.of(), Map.of());
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            ClusterSim.run(plan, schedule(seed)).orThrow("mvn test -Dtest=TokenNodesTest");
+        }
+    }
+
+    /** The schedule of this seed, with some changes of the stack. */
+    private static Schedule schedule(long seed) {
+        Schedule drawn = RandomSchedules.of(seed);
+        SeededRandom random = new SeededRandom(seed + 2);
+        List<Schedule.Timed> changes = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            String who = RandomSchedules.name(random.below(drawn.members()));
+            ProtocolStack other =
+                    new ProtocolStack(TokenFactory.TYPE, Map.of("window.bytes", "" + random.between(1, 1 << 19)));
+            changes.add(Schedule.at(random.between(0, drawn.load().millis()), new Fault.ChangeStack(who, other)));
+        }
+        return drawn.withExtraFaults(changes);
+    }
+}
