@@ -192,7 +192,7 @@ public interface Protocol {
 
     /**
      * The member of the current view that decides the order; empty while there is none. A protocol without a leader
-     * names the oldest member.
+     * names the oldest member, and has no {@linkplain #statistics statistic} {@code TYPE.leader}.
      */
     default Optional<MemberId> leader(View view) {
         return Optional.of(view.oldest().id());

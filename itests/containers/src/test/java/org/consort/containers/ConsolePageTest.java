@@ -81,6 +81,20 @@ class ConsolePageTest {
     }
 
     @Test
+    void a_protocol_without_a_leader_is_drawn_as_a_mesh() throws Exception {
+        ObjectNode pulse = CannedNode.pulse("token", List.of("a", "b", "c", "d"));
+        open(pulse);
+        browser.await("#story", "4 members with the token protocol, led by a");
+
+        pulse.withObject("/group/members/0").put("role", "member");
+        node.show(pulse);
+        browser.await("#story", "4 members with the token protocol, without a leader");
+        assertEquals(6L, browser.ask("return document.querySelectorAll('#figure .link:not([marker-end])').length"));
+        assertEquals(0L, browser.ask("return document.querySelectorAll('#figure .bead').length"));
+        assertLegible(browser, "without-a-leader");
+    }
+
+    @Test
     void a_job_shows_its_attempt_its_last_checkpoint_and_missing_copies() throws Exception {
         node.showJobs("""
                 {"count": 1, "jobs": [{"id": "melt", "state": "RUNNING", "why": "resumed from restart.400", "command": ["./run.sh"], "place": 2,
@@ -290,5 +304,7 @@ class ConsolePageTest {
         node.close();
         browser.await("#trouble", "open the console of another member");
         assertEquals(links, browser.ask(LINKS.formatted("#trouble a")));
+        assertEquals("The state of the group is unknown", browser.text("h1"));
+        browser.screenshot("node-gone");
     }
 }

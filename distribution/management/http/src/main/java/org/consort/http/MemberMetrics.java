@@ -23,9 +23,11 @@ final class MemberMetrics {
 
     /** All members of a view, the oldest first. */
     static List<Map<String, Object>> all(View view, Group group, Map<String, String> statistics) {
+        // The status names the oldest member if the protocol has no leader. Such a protocol lacks this statistic.
+        boolean hasLeader = statistics.containsKey(group.stack().protocol() + ".leader");
         String leader = group.status()
                 .leader()
-                .filter(view::contains)
+                .filter(id -> hasLeader && view.contains(id))
                 .map(MemberId::name)
                 .orElse("");
         return view.members().stream()

@@ -42,6 +42,18 @@ class GroupPulseTest {
     }
 
     @Test
+    void no_member_is_shown_as_the_leader_of_a_protocol_without_a_leader() {
+        assertEquals(List.of("member", "member"), roles(Map.of()));
+        assertEquals(List.of("leader", "member"), roles(Map.of(group.stack().protocol() + ".leader", A.toString())));
+    }
+
+    private List<String> roles(Map<String, String> statistics) {
+        return MemberMetrics.all(group.view(), group, statistics).stream()
+                .map(member -> String.valueOf(member.get("role")))
+                .toList();
+    }
+
+    @Test
     void nobody_waits_for_a_group_that_is_gone() throws Exception {
         GroupPulse pulse = new GroupPulse(group);
         pulse.close();

@@ -89,6 +89,9 @@ class Page {
     setText(byId("line"), text ? "not connected" : "connected");
     if (text) {
       document.title = `${this.feed.group}: not connected`;
+      // The next pulse replaces both.
+      setText(byId("headline"), "The state of the group is unknown");
+      document.body.dataset.alarm = "doubt";
     }
   }
 

@@ -1,4 +1,4 @@
-// Draws the group: a ring as a circle, a quorum as a leader with its followers.
+// Draws the group: a ring as a circle, a leader with its followers as a star, and members without a leader as a mesh.
 
 import { h, s, setText } from "./dom.js";
 import { bytes, condition, count, reason, shortNames } from "./words.js";
@@ -55,15 +55,16 @@ export class Figure {
     // It has more room then, which changes the size of the drawing.
     this.place.parentElement.classList.toggle("crowd", crowd);
     const size = { ...this.#size(crowd, group.members.length), rate: group.rate ?? 0 };
-    const leader = group.stack.protocol === "ring" ? undefined : group.members.find((member) => member.role === "leader");
+    const ring = group.stack.protocol === "ring";
+    const leader = ring ? undefined : group.members.find((member) => member.role === "leader");
     const places = arrange(group.members, leader, size);
     this.svg.setAttribute("aria-label", group.members.map((member) => `${member.name}, ${condition(member)}`).join("; "));
     this.#people(group.members, places, size);
     const shape = [group.stack.protocol, leader?.name, size.width, size.radius, ...group.members.map((m) => m.name + m.linkTo + m.linkFrom)].join();
     if (shape !== this.#shape || resized) {
       this.#shape = shape;
-      this.links.replaceChildren(...(leader ? spokes(group, leader, places) : arcs(group, places, size)));
-      this.tokens.replaceChildren(...(leader ? (crowd ? [] : sparks(group, leader, places)) : beads(group, size)));
+      this.links.replaceChildren(...(ring ? arcs(group, places, size) : leader ? spokes(group, leader, places) : mesh(group, places, size)));
+      this.tokens.replaceChildren(...(ring ? beads(group, size) : leader && !crowd ? sparks(group, leader, places) : []));
     }
     this.tokens.dataset.busy = Math.min(3, Math.floor(Math.log10(1 + (group.rate ?? 0)) / 1.5));
   }
@@ -219,6 +220,18 @@ function spokes(group, leader, places) {
     .map((member) => {
       const [from, to] = between(places.get(leader.name), places.get(member.name));
       return s("path", { class: broken(member) || broken(leader) ? "link broken" : "link", "marker-end": places.get(member.name).outside ? undefined : "url(#arrow)", d: `M${from.x} ${from.y}L${to.x} ${to.y}` });
+    });
+}
+
+// The console does not know which links such a protocol uses, so it draws no arrows. A large group shows only this node's links.
+function mesh(group, places, size) {
+  return group.members
+    .flatMap((one, i) => group.members.slice(i + 1).map((other) => [one, other]))
+    .filter(([one, other]) => !size.crowd || one.self || other.self)
+    .map(([one, other]) => {
+      const [from, to] = between(places.get(one.name), places.get(other.name));
+      const cut = (one.self && broken(other)) || (other.self && broken(one));
+      return s("path", { class: cut ? "link broken" : "link", d: `M${from.x} ${from.y}L${to.x} ${to.y}` });
     });
 }
 

@@ -94,10 +94,17 @@ export function headline(group) {
 // The members and the stack.
 function shape(group) {
   const members = group.members.length;
-  const leader = group.members.find((member) => member.role === "leader");
-  const how = group.stack.protocol === "ring" ? "in a ring" : `in a ${group.stack.protocol}${leader ? ` led by ${leader.name}` : ", without a leader"}`;
   const over = `over ${group.stack.transport}${group.security === "none" ? "" : `, ${group.security}`}`;
-  return members === 1 ? `${group.self} is alone, ${over}` : `${plural(members, "member")} ${how}, ${over}`;
+  return members === 1 ? `${group.self} is alone, ${over}` : `${plural(members, "member")} ${arrangement(group)}, ${over}`;
+}
+
+function arrangement({ members, stack: { protocol } }) {
+  if (protocol === "ring") {
+    return "in a ring";
+  }
+  const leader = members.find((member) => member.role === "leader");
+  const how = protocol === "quorum" ? "in a quorum" : `with the ${protocol} protocol`;
+  return leader ? `${how}${protocol === "quorum" ? "" : ","} led by ${leader.name}` : `${how}, without a leader`;
 }
 
 const isLinked = (member) => member.linkTo && member.linkFrom;
