@@ -156,6 +156,16 @@
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-testkit</artifactId>
+    </dependency>
+    <!-- Needed by the example protocols. -->
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-views</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.service.component.annotations</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -184,6 +194,25 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+      </plugin>
+      <plugin>
+        <!-- The tests compare the example protocols with their pages. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${project.basedir}/../../docs/templates/protocol/src/main/java</source>
+                <source>${project.basedir}/../../docs/templates/token/src/main/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <!-- A program, not a bundle. -->

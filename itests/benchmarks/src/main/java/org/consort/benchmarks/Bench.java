@@ -1,6 +1,7 @@
 package org.consort.benchmarks;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class Bench {
             http WORK [k=v...]              WORK: submit put get mixed
             idle PEER [k=v...]              PEER: consort jgroups consort-etcd etcd
             scale PEER N [k=v...]           a large group in two processes
+            compare [NAME|JAR...] [k=v...]  protocols beside ring and quorum; keys: members seed processes warm meas jvm out
             summary < LINES                 medians
             page RESULTS FOLDER             medians as a page with a picture
             machine                         what the page says of this machine""";
@@ -40,13 +42,16 @@ public final class Bench {
             return;
         }
         RunFolders folders = RunFolders.configured(words.contains("disk=yes"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+            folders.remove();
+        }));
+        if (words.indexOf("compare") == 0) {
+            System.exit(compare(words.subList(1, words.size()), folders));
+        }
         int status = 2;
         try {
             Run run = runOf(words, folders);
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-                ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-                folders.remove();
-            }));
             status = 1;
             System.out.println(run.line());
             status = 0;
@@ -57,6 +62,27 @@ public final class Bench {
             System.err.println("see the members' messages in " + folders.logs());
         }
         System.exit(status);
+    }
+
+    /** Returns the exit status. */
+    private static int compare(List<String> words, RunFolders folders) {
+        try {
+            new ProtocolComparison(words, folders).run(System.out);
+            return 0;
+        } catch (IllegalArgumentException e) {
+            System.err.println(e.getMessage());
+            return 2;
+        } catch (FileSystemException e) {
+            System.err.println("the results can't be written; name another directory with out=: " + e);
+            return 1;
+        } catch (IOException | InterruptedException | IllegalStateException e) {
+            System.err.println(e.getMessage());
+            return 1;
+        } catch (NoClassDefFoundError e) {
+            System.err.println("a protocol needs the class " + e.getMessage()
+                    + ", which is not in its jar: copy the library into the jar, as the template does with bnd");
+            return 1;
+        }
     }
 
     private static Run runOf(List<String> words, RunFolders folders) {

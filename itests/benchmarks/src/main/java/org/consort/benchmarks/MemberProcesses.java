@@ -74,15 +74,23 @@ final class MemberProcesses implements AutoCloseable {
         List<String> flags = plan.jvmFlags();
         flags.add("-Dconsort.data=" + folder);
         flags.add(Safepoints.flag(stops));
-        return jvm(
-                BenchmarkMember.class,
-                flags,
-                arguments,
-                folders.logs().resolve(name + ".err").toFile());
+        return Program.jdk(
+                        "java",
+                        withCommonFlags(flags),
+                        "-cp",
+                        plan.classPath(),
+                        BenchmarkMember.class.getName(),
+                        arguments)
+                .errorsTo(Files.writeString(folders.logs().resolve(name + ".err"), ""));
     }
 
     /** A JVM with the flags that all measured products need. Empties the file for its standard error. */
     static Program jvm(Class<?> main, List<String> ownFlags, List<String> arguments, File errors) throws IOException {
+        return Program.java(withCommonFlags(ownFlags), main, arguments)
+                .errorsTo(Files.writeString(errors.toPath(), ""));
+    }
+
+    private static List<String> withCommonFlags(List<String> ownFlags) {
         List<String> flags = new ArrayList<>(ownFlags);
         flags.addAll(List.of(
                 "-Djava.net.preferIPv4Stack=true",
@@ -93,7 +101,7 @@ final class MemberProcesses implements AutoCloseable {
         if (Runtime.version().feature() >= 24) {
             flags.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         }
-        return Program.java(flags, main, arguments).errorsTo(Files.writeString(errors.toPath(), ""));
+        return flags;
     }
 
     int size() {

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.consort.benchmarks.BarChart.Bar;
 import org.consort.benchmarks.BarChart.Category;
 import org.consort.benchmarks.BarChart.Panel;
+import org.consort.benchmarks.ScaleChart.Plot;
 import org.consort.benchmarks.ScaleChart.Point;
 
 /** Writes the results of a batch: {@code performance.md}, its chart and the raw lines. */
@@ -345,7 +346,8 @@ final class ResultsPage {
 
     /** Writes the chart of large groups, and returns their section. Empty if there was no such run. */
     private String scale(Path folder) throws IOException {
-        List<Point> points = new ArrayList<>();
+        List<Point> rates = new ArrayList<>();
+        List<Point> waits = new ArrayList<>();
         StringBuilder rows = new StringBuilder();
         List<ResultLine> runs = summary.lines().stream()
                 .map(ResultLine::parse)
@@ -356,21 +358,25 @@ final class ResultsPage {
             OptionalDouble wait = run.has("wait_ms")
                     ? OptionalDouble.of(Double.parseDouble(median(run, "wait_ms")))
                     : OptionalDouble.empty();
-            Point point = new Point(name(run), (int) run.count("n"), Double.parseDouble(median(run, "msgs_s")), wait);
-            points.add(point);
+            Point point = new Point(name(run), (int) run.count("n"), Double.parseDouble(median(run, "msgs_s")));
+            rates.add(point);
+            wait.ifPresent(millis -> waits.add(new Point(point.product(), point.members(), millis)));
             rows.append("| %s | %d | %s | %s | %s | %s |%n"
                     .formatted(
                             point.product(),
                             point.members(),
-                            BarChart.format(point.rate()),
+                            BarChart.format(point.value()),
                             wait.isPresent() ? BarChart.format(wait.getAsDouble()) : "",
                             run.text("runs"),
                             options(run)));
         }
-        if (points.isEmpty()) {
+        if (rates.isEmpty()) {
             return "";
         }
-        Files.writeString(folder.resolve("performance-scale.svg"), ScaleChart.draw(points));
+        String chart = ScaleChart.draw(
+                "Throughput and failover time by the size of the group",
+                List.of(new Plot("Messages per second", rates), new Plot("Wait after the leader hangs, ms", waits)));
+        Files.writeString(folder.resolve("performance-scale.svg"), chart);
         return SCALE + rows;
     }
 

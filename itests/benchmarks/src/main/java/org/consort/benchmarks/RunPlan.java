@@ -1,5 +1,8 @@
 package org.consort.benchmarks;
 
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -67,6 +70,10 @@ record RunPlan(Product product, Work work, int size, int members, Options option
             if (!OPTIONS.contains(key) && !product.knows(key)) {
                 throw new IllegalArgumentException("unknown option " + key + " of " + product.word());
             }
+        }
+        String jar = options.words().get("jar");
+        if (jar != null && !Files.isRegularFile(Path.of(jar))) {
+            throw new IllegalArgumentException("jar=" + jar + ": the file does not exist");
         }
         return new RunPlan(product, work, size, members, options);
     }
@@ -154,6 +161,12 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         flags.add("-XX:+AlwaysPreTouch");
         flags.addAll(product.jvmFlags());
         return flags;
+    }
+
+    /** The class path of the members: the driver's, and the jar of the user's protocol. */
+    String classPath() {
+        String jar = options.words().get("jar");
+        return System.getProperty("java.class.path") + (jar == null ? "" : File.pathSeparator + jar);
     }
 
     static int number(String word, int least, int most) {

@@ -5,97 +5,117 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.function.DoubleUnaryOperator;
-import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
 
-/** Plots throughput and failover time against the size of the group, as SVG with logarithmic axes. */
+/** Plots figures against the size of the group, as SVG with logarithmic axes. Two plots stand side by side. */
 final class ScaleChart {
 
     private static final int WIDTH = 950;
-    private static final int HEIGHT = 360;
+    private static final int ROW_HEIGHT = 330;
+    private static final int LEGEND_HEIGHT = 30;
+    private static final int LEGEND_COLUMNS = 4;
     private static final int PLOT_WIDTH = 350;
     private static final int TOP = 45;
     private static final int BOTTOM = 275;
-    private static final List<String> COLOURS = List.of("#1f9d8a", "#d97706", "#3b82f6", "#8b949e");
+    private static final int LABEL_WIDTH = 22;
+    private static final List<String> COLOURS =
+            List.of("#1f9d8a", "#d97706", "#3b82f6", "#8b949e", "#c026d3", "#dc2626", "#65a30d", "#92400e");
 
-    /** The medians of one product in a group of one size. */
-    record Point(String product, int members, double rate, OptionalDouble waitMillis) {}
+    /** A figure of one product in a group of one size. It is not drawn unless it is positive. */
+    record Point(String product, int members, double value) {}
 
-    private final List<Point> points;
+    /** The points of one figure. */
+    record Plot(String title, List<Point> points) {}
+
     private final List<String> products;
+    private final List<Integer> sizes;
     private final StringBuilder svg = new StringBuilder();
 
     private ScaleChart(List<Point> points) {
-        this.points =
-                points.stream().sorted(Comparator.comparingInt(Point::members)).toList();
         this.products = points.stream().map(Point::product).distinct().toList();
+        this.sizes = points.stream().map(Point::members).distinct().sorted().toList();
     }
 
-    static String draw(List<Point> points) {
-        return new ScaleChart(points).draw();
+    static String draw(String title, List<Plot> plots) {
+        ScaleChart chart = new ScaleChart(
+                plots.stream().flatMap(plot -> plot.points().stream()).toList());
+        chart.all(title, plots);
+        return chart.svg.toString();
     }
 
-    private String draw() {
-        line("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" role=\"img\">", WIDTH, HEIGHT);
-        line("<title>Throughput and failover time by the size of the group</title><style>%s</style>", BarChart.STYLE);
-        plot("Messages per second", 85, point -> OptionalDouble.of(point.rate()));
-        plot("Wait after the leader hangs, ms", 85 + WIDTH / 2, Point::waitMillis);
-        for (int i = 0; i < products.size(); i++) {
-            line(
-                    "<circle cx=\"%d\" cy=\"%d\" r=\"5\" fill=\"%s\"/>",
-                    90 + 190 * i, HEIGHT - 16, colour(products.get(i)));
-            line("<text x=\"%d\" y=\"%d\">%s</text>", 102 + 190 * i, HEIGHT - 12, products.get(i));
+    private void all(String title, List<Plot> plots) {
+        int legendTop = (plots.size() + 1) / 2 * ROW_HEIGHT;
+        int height = legendTop + (products.size() + LEGEND_COLUMNS - 1) / LEGEND_COLUMNS * LEGEND_HEIGHT;
+        line("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" role=\"img\">", WIDTH, height);
+        line("<title>%s</title><style>%s</style>", title, BarChart.STYLE);
+        for (int i = 0; i < plots.size(); i++) {
+            line("<g transform=\"translate(%d %d)\">", 85 + i % 2 * WIDTH / 2, i / 2 * ROW_HEIGHT);
+            plot(plots.get(i));
+            line("</g>");
         }
-        return svg + "</svg>\n";
+        for (int i = 0; i < products.size(); i++) {
+            int x = 90 + 190 * (i % LEGEND_COLUMNS);
+            int y = legendTop + 14 + LEGEND_HEIGHT * (i / LEGEND_COLUMNS);
+            line("<circle cx=\"%d\" cy=\"%d\" r=\"5\" fill=\"%s\"/>", x, y, colour(products.get(i)));
+            line("<text x=\"%d\" y=\"%d\">%s</text>", x + 12, y + 4, products.get(i));
+        }
+        line("</svg>");
     }
 
-    private void plot(String title, int left, Function<Point, OptionalDouble> measured) {
-        List<Point> shown = points.stream()
-                .filter(point -> measured.apply(point).orElse(0) > 0)
+    private void plot(Plot plot) {
+        List<Point> shown = plot.points().stream()
+                .filter(point -> point.value() > 0)
+                .sorted(Comparator.comparingInt(Point::members))
                 .toList();
-        ToDoubleFunction<Point> exponent =
-                point -> Math.log10(measured.apply(point).orElseThrow());
-        int low = (int) shown.stream().mapToDouble(exponent).min().orElse(0);
-        int high = (int) shown.stream().mapToDouble(exponent).max().orElse(0) + 1;
-        DoubleUnaryOperator y = power -> BOTTOM - (power - low) / (high - low) * (BOTTOM - TOP);
-        line("<text class=\"title\" x=\"%d\" y=\"24\">%s</text>", left, title);
+        double least = shown.stream().mapToDouble(Point::value).min().orElse(1);
+        double most = shown.stream().mapToDouble(Point::value).max().orElse(1);
+        int low = (int) Math.floor(Math.log10(least));
+        int high = (int) Math.floor(Math.log10(most)) + 1;
+        DoubleUnaryOperator y = value -> BOTTOM - (Math.log10(value) - low) / (high - low) * (BOTTOM - TOP);
+        line("<text class=\"title\" y=\"24\">%s</text>", plot.title());
         for (int step = 0; step <= 3 * (high - low); step++) {
             int decade = low + step / 3;
             double value = Math.pow(10, decade) * List.of(1, 2, 5).get(step % 3);
-            double at = y.applyAsDouble(Math.log10(value));
-            line("<path d=\"M%d %.1fh%d\" stroke=\"#8b949e\" stroke-opacity=\".3\"/>", left, at, PLOT_WIDTH);
-            line("<text x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%,.0f</text>", left - 10, at + 4, value);
+            double at = y.applyAsDouble(value);
+            String label = String.format(Locale.ROOT, "%,." + Math.max(0, -decade) + "f", value);
+            line("<path d=\"M0 %.1fh%d\" stroke=\"#8b949e\" stroke-opacity=\".3\"/>", at, PLOT_WIDTH);
+            line("<text x=\"-10\" y=\"%.1f\" text-anchor=\"end\">%s</text>", at + 4, label);
         }
-        points.stream()
-                .map(Point::members)
-                .distinct()
-                .forEach(size -> line(
-                        "<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%d</text>",
-                        left + x(size), BOTTOM + 20, size));
-        line("<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">members</text>", left + PLOT_WIDTH / 2, BOTTOM + 40);
+        labelSizes();
         Map<String, String> previous = new HashMap<>();
         for (Point point : shown) {
-            String at = String.format(
-                    Locale.ROOT,
-                    "%.1f %.1f",
-                    left + x(point.members()),
-                    y.applyAsDouble(exponent.applyAsDouble(point)));
+            String at = String.format(Locale.ROOT, "%.1f %.1f", x(point.members()), y.applyAsDouble(point.value()));
             String colour = colour(point.product());
             line(
                     "<path d=\"M%sL%s\" stroke=\"%s\" stroke-width=\"2\"/>",
                     previous.getOrDefault(point.product(), at), at, colour);
-            line("<circle transform=\"translate(%s)\" r=\"4\" fill=\"%s\"/>", at, colour);
+            line("<circle transform=\"translate(%s)\" r=\"%.1f\" fill=\"%s\"/>", at, radius(point.product()), colour);
             previous.put(point.product(), at);
         }
     }
 
+    /** Begins with the largest size, and leaves out labels that would overlap. */
+    private void labelSizes() {
+        double last = Double.MAX_VALUE;
+        for (int i = sizes.size() - 1; i >= 0; i--) {
+            if (last - x(sizes.get(i)) >= LABEL_WIDTH) {
+                last = x(sizes.get(i));
+                line("<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%d</text>", last, BOTTOM + 20, sizes.get(i));
+            }
+        }
+        line("<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">members</text>", PLOT_WIDTH / 2, BOTTOM + 40);
+    }
+
     private double x(int members) {
-        double smallest = points.get(0).members();
+        double smallest = sizes.get(0);
         return PLOT_WIDTH
                 * Math.log(members / smallest)
-                / Math.log(Math.max(2, points.get(points.size() - 1).members() / smallest));
+                / Math.log(Math.max(2, sizes.get(sizes.size() - 1) / smallest));
+    }
+
+    /** Later products have smaller dots, so that equal figures do not hide each other. */
+    private double radius(String product) {
+        return 6.5 - 4.0 * products.indexOf(product) / Math.max(1, products.size() - 1);
     }
 
     private String colour(String product) {

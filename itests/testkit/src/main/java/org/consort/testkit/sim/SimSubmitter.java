@@ -68,8 +68,21 @@ final class SimSubmitter {
     }
 
     SubmissionTag enqueue(Delivery level) {
-        SubmissionTag tag = new SubmissionTag(host.id(), level, numbers.merge(level, 1L, Long::sum));
-        waiting.add(new Waiting(tag, random.below(sim.schedule().load().bytes() + 1)));
+        return enqueue(nextTag(level), random.below(sim.schedule().load().bytes() + 1));
+    }
+
+    /** Submits a payload of exactly this size. */
+    SubmissionTag enqueue(Delivery level, int bytes) {
+        SubmissionTag tag = nextTag(level);
+        return enqueue(tag, bytes - Payloads.of(tag, 0).remaining());
+    }
+
+    private SubmissionTag nextTag(Delivery level) {
+        return new SubmissionTag(host.id(), level, numbers.merge(level, 1L, Long::sum));
+    }
+
+    private SubmissionTag enqueue(SubmissionTag tag, int filling) {
+        waiting.add(new Waiting(tag, filling));
         undelivered.add(tag);
         sim.history().add(new Event.Submitted(host.id(), tag));
         host.call("nothing", () -> {});
