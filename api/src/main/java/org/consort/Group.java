@@ -101,6 +101,8 @@ public interface Group extends Messenger {
             WRITES_THROTTLED,
             /** A part of a model serves, but an operator has to act. The node is still ready. */
             MODEL_DEGRADED,
+            /** In an OSGi container, bundles still use the old classes of a Consort bundle that was replaced. */
+            REFRESH_NEEDED,
             /** This node is configured with another policy than the group has. */
             POLICY_DIFFERS,
             /**

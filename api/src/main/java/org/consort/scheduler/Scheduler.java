@@ -18,8 +18,8 @@ import org.osgi.annotation.versioning.ProviderType;
  * {@link SchedulerError}. Methods throw {@link IllegalArgumentException} if an id is not {@linkplain JobSpec#checkId
  * valid}.
  *
- * <p>The service is registered before the node has joined its group. Until {@link org.consort.Group#joined} completes,
- * requests may fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
+ * <p>In a container, the service is registered when the node has joined its group. While the node rejoins, requests may
+ * fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
  */
 @ProviderType
 public interface Scheduler {

@@ -27,6 +27,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
@@ -127,6 +128,12 @@ final class EmbeddedContainer implements AutoCloseable {
         CompletableFuture<Void> done = new CompletableFuture<>();
         framework.adapt(FrameworkWiring.class).refreshBundles(List.of(bundle(name)), event -> done.complete(null));
         return done;
+    }
+
+    /** Stops the framework, and returns whether it has stopped in time. */
+    boolean stop() throws BundleException, InterruptedException {
+        framework.stop();
+        return framework.waitForStop(STOP_MILLIS).getType() != FrameworkEvent.WAIT_TIMEDOUT;
     }
 
     /** Updates a bundle from a jar, and checks that it is active again. */
@@ -238,12 +245,19 @@ final class EmbeddedContainer implements AutoCloseable {
         return properties;
     }
 
+    boolean hasService(String type) throws InvalidSyntaxException {
+        return !find(type, "").isEmpty();
+    }
+
     void awaitNoService(String type) throws Exception {
         Await.until("no " + type, () -> find(type, "").isEmpty(), home::log);
     }
 
     void awaitState(String state) throws Exception {
         Await.until("state " + state, () -> state.equals(String.valueOf(ask("state"))), home::log);
+        if (state.equals("ACTIVE")) {
+            awaitService("org.consort.Group", "");
+        }
     }
 
     /** Why the group is not active. */
@@ -267,9 +281,10 @@ final class EmbeddedContainer implements AutoCloseable {
      */
     Object ask(String question) throws Exception {
         BundleContext context = framework.getBundleContext();
-        for (ServiceReference<?> reference : find("org.consort.Group", "")) {
-            Object group = context.getService(reference);
-            if (group != null) {
+        for (ServiceReference<?> reference : find("org.consort.internal.osgi.OpenGroup", "")) {
+            Object open = context.getService(reference);
+            if (open != null) {
+                Object group = open.getClass().getMethod("group").invoke(open);
                 return group.getClass()
                         .getClassLoader()
                         .loadClass("org.consort.Group")
@@ -288,7 +303,6 @@ final class EmbeddedContainer implements AutoCloseable {
 
     @Override
     public void close() throws BundleException, InterruptedException {
-        framework.stop();
-        framework.waitForStop(STOP_MILLIS);
+        stop();
     }
 }

@@ -62,6 +62,11 @@ final class Jars {
         return user(folder, "test-holder", "org.consort,org.consort.database,org.consort.memory", "CarelessHolder");
     }
 
+    /** The bundle that waits until the node has left its group. */
+    static Path waiter(Path folder) throws IOException {
+        return user(folder, "test-waiter", "org.consort,org.osgi.service.cm", "Waiter");
+    }
+
     /** A bundle without Consort's packages, whose component needs a condition. */
     static Path conditional(Path folder, String name, String version, String conditionId) throws IOException {
         Map<String, String> headers = Map.of(

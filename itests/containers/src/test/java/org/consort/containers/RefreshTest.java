@@ -29,7 +29,15 @@ class RefreshTest extends ContainerFixture {
     @Test
     void a_sole_member_keeps_its_data_when_all_of_consort_is_refreshed() throws Exception {
         start("a");
+        EmbeddedContainer member = members.get(0);
+        member.update("consort-api", Jars.of("consort-api"));
+        member.awaitOutput(STATUS, "REFRESH_NEEDED");
+        member.awaitOutput(
+                "consort:status", "Run 'refresh " + member.bundle("consort-api").getBundleId() + "'");
+
         refresh("consort-api");
+
+        assertFalse(member.shell("consort:status").contains("refresh"));
     }
 
     @Test

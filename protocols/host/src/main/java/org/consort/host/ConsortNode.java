@@ -353,6 +353,14 @@ public final class ConsortNode implements Node {
         ((HostedGroup) group).context().security().setEditPending(isPending);
     }
 
+    /**
+     * Raises a condition of the group's container, or clears it if the message is empty. The status has it while this
+     * node is active.
+     */
+    public static void setCondition(Group group, Group.Condition.Kind kind, String message) {
+        ((HostedGroup) group).setContainerCondition(kind, message);
+    }
+
     /** The runtime of a group that runs in this host. */
     public static GroupRuntime runtime(Group group) {
         GroupContext context = ((HostedGroup) group).context();

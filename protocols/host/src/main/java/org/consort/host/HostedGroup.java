@@ -4,6 +4,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.consort.Delivery;
 import org.consort.DirectMessage;
 import org.consort.Force;
@@ -99,6 +101,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     private final ModelDeparture departure = new ModelDeparture();
 
     private final Map<String, Consumer<DirectMessage>> receivers = new ConcurrentHashMap<>();
+    private final Map<Condition.Kind, Condition> containerConditions = new ConcurrentHashMap<>();
     private final Messenger defaultSubject = new GroupMessenger(this, DEFAULT_SUBJECT);
     private volatile @Nullable LocalMember local;
 
@@ -441,12 +444,35 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     @Override
     public Status status() {
         Optional<LocalMember> member = local();
-        return hangs.correct(status.snapshot(
+        Status own = hangs.correct(status.snapshot(
                 retained.isOnlyInMemory()
                         || rescue.isPending()
                         || member.filter(LocalMember::hasLastCopy).isPresent(),
                 Duration.ofNanos(groupContext.settings().timing().suspicionNanos()),
                 member.map(LocalMember::threadSilence).orElse(Duration.ZERO)));
+        return own.state() == State.ACTIVE && !containerConditions.isEmpty() ? withContainerConditions(own) : own;
+    }
+
+    /** See {@link ConsortNode#setCondition}. */
+    void setContainerCondition(Condition.Kind kind, String message) {
+        containerConditions.compute(kind, (same, last) -> message.isEmpty() ? null : new Condition(kind, message));
+    }
+
+    private Status withContainerConditions(Status own) {
+        return new Status(
+                own.state(),
+                own.view(),
+                own.leader(),
+                own.voters(),
+                own.missingVoters(),
+                own.versions(),
+                Stream.concat(own.conditions().stream(), containerConditions.values().stream())
+                        .sorted(Comparator.comparing(Condition::kind))
+                        .toList(),
+                own.hasLastCopy(),
+                own.rescueFiles(),
+                own.suspicionTimeout(),
+                own.threadSilence());
     }
 
     @Override

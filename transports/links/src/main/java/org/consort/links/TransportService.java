@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.consort.Group;
 import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ManagedConfiguration;
+import org.consort.internal.osgi.OpenGroup;
 import org.consort.internal.osgi.PostponedException;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
@@ -174,7 +174,7 @@ public final class TransportService implements AutoCloseable {
     private void validate(Version next) {
         factory.validate(settings(next));
         running.filter(own -> !own.version.name.equals(next.name))
-                .flatMap(own -> find(Group.class, NAME_PROPERTY, own.version.name))
+                .flatMap(own -> find(OpenGroup.class, NAME_PROPERTY, own.version.name))
                 .ifPresent(group -> {
                     throw new IllegalArgumentException(
                             "the transport can't be renamed while group '" + group.getProperty("consort.group")
@@ -227,7 +227,7 @@ public final class TransportService implements AutoCloseable {
 
     /** A group that would refuse to run on this transport if it were exposed. */
     private Optional<Object> unprotectedGroup(String transport) {
-        return find(Group.class, "consort.transport.unexposed", transport)
+        return find(OpenGroup.class, "consort.transport.unexposed", transport)
                 .map(group -> group.getProperty("consort.group"));
     }
 

@@ -319,7 +319,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
                                 ? module + ". The stack is from " + StackRecord.file(node.data, settings.name())
                                 : module);
             });
-            joined = new GroupServices(node.join(settings), settings, bundles, node.clients());
+            joined = new GroupServices(node.join(settings), settings, bundles, node);
             services = Optional.of(joined);
         }
         stackDueNanos = OptionalLong.empty();

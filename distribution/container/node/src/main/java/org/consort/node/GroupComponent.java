@@ -2,6 +2,7 @@ package org.consort.node;
 
 import java.util.Map;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -24,24 +25,28 @@ public final class GroupComponent {
     private static final int DEACTIVATION_REASON_CONFIGURATION_DELETED = 4;
 
     private final ConfiguredGroup group;
+    private final ConfigurationUpdates updates;
 
     /** Joins the group, or reports why it can't. */
     @Activate
     public GroupComponent(BundleContext bundles, @Reference NodeComponent node, Map<String, Object> properties) {
         ConfiguredGroup orphan = node.orphans.remove(NodeComponent.groupName(properties));
         group = orphan == null ? new ConfiguredGroup(bundles, node, properties) : orphan;
+        updates =
+                new ConfigurationUpdates(bundles, String.valueOf(properties.get(Constants.SERVICE_PID)), group::update);
         modified(properties);
     }
 
     /** Another stack is proposed to the group, and new seeds apply at once. Anything else requires a rejoin. */
     @Modified
     public void modified(Map<String, Object> properties) {
-        group.update(properties);
+        updates.deliver(properties);
     }
 
     /** Leaves the group. Its state is kept, unless the configuration was deleted. */
     @Deactivate
     public void deactivate(int reason) {
+        updates.close();
         if (reason == DEACTIVATION_REASON_CONFIGURATION_DELETED) {
             group.deleted();
         } else {

@@ -3,20 +3,29 @@ package org.consort.node;
 import java.util.HashMap;
 import java.util.Hashtable;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Group.Condition.Kind;
 import org.consort.GroupSettings;
 import org.consort.ProtocolStack;
 import org.consort.SecurityLevel;
 import org.consort.SecurityStatus;
 import org.consort.host.ConsortNode;
+import org.consort.internal.osgi.OpenGroup;
+import org.consort.internal.osgi.StaleWiring;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * The services of a joined group: the {@link Group}, with its stack as properties, and the API of each of its models.
- * Components are activated on the calling thread and may wait for the group, so none of the group's threads may call
- * this. Thread-safe.
+ * The services of a group. {@link OpenGroup} is for Consort's own components. Applications get the API of each model,
+ * and then the {@link Group} with its stack as properties.
+ *
+ * <p>They get them only when the node has joined. A component is activated on the thread that starts its bundle or
+ * delivers its configuration. If it could wait for the join there, it would block the correction that the join needs.
+ *
+ * <p>Thread-safe, but none of the group's threads may call this.
  */
 final class GroupServices {
 
@@ -26,37 +35,65 @@ final class GroupServices {
     private final boolean mayBeExposed;
     private final BundleContext bundles;
     private final BundleClients clients;
-    private final Map<Class<?>, ServiceRegistration<?>> services = new HashMap<>();
+    private final ServicePublisher publisher;
+    private final Map<Class<?>, ServicePublisher.Service> models = new HashMap<>();
+    private Optional<ServicePublisher.Service> groupService = Optional.empty();
+    private Optional<ServiceRegistration<?>> open = Optional.empty();
     private Map<String, String> published = Map.of();
     private boolean closed;
 
-    GroupServices(Group group, GroupSettings settings, BundleContext bundles, BundleClients clients) {
+    GroupServices(Group group, GroupSettings settings, BundleContext bundles, NodeComponent node) {
         this.group = group;
         this.mayBeExposed = "true".equals(settings.settings().get("security.unprotected"));
         this.bundles = bundles;
-        this.clients = clients;
+        this.clients = node.clients();
+        this.publisher = node.publisher;
+        ConsortNode.setCondition(group, Kind.MODEL_STARTING, "the group's services are being registered");
     }
 
-    /** Registers, updates and unregisters services, so that they match the group. */
+    /** Registers, updates and unregisters services, so that they match the group. Runs no application's code. */
     synchronized void update() {
         if (closed) {
             return;
         }
         Map<String, String> properties = properties();
-        ServiceRegistration<?> own = services.get(Group.class);
-        if (own == null) {
-            register(Group.class, clients.service(facade -> facade.apply(group)), properties);
+        if (open.isEmpty()) {
+            open = Optional.of(bundles.registerService(
+                    OpenGroup.class.getName(),
+                    clients.service(facade -> new OpenGroup(facade.apply(group))),
+                    new Hashtable<>(properties)));
         } else if (!properties.equals(published)) {
-            own.setProperties(new Hashtable<>(properties));
+            open.get().setProperties(new Hashtable<>(properties));
         }
         published = properties;
-        Set<Class<?>> models = group.state() == Group.State.LEFT
+        if (groupService.isPresent()) {
+            updateModels();
+            groupService.get().setProperties(properties);
+        } else if (ConfiguredGroup.isIn(group)) {
+            updateModels();
+            groupService = Optional.of(
+                    publisher.register(Group.class, clients.service(facade -> facade.apply(group)), properties));
+            publisher.settled().thenRun(() -> ConsortNode.setCondition(group, Kind.MODEL_STARTING, ""));
+        }
+        ConsortNode.setCondition(group, Kind.SLOW_CALLBACKS, publisher.blocked().orElse(""));
+        ConsortNode.setCondition(
+                group, Kind.REFRESH_NEEDED, StaleWiring.find(bundles).orElse(""));
+    }
+
+    private void updateModels() {
+        Set<Class<?>> types = group.state() == Group.State.LEFT
                 ? Set.of()
                 : ConsortNode.models(group).keySet();
-        models.stream()
-                .filter(type -> !services.containsKey(type))
-                .forEach(type -> register(type, clients.model(group, type), Map.of(GROUP, group.name())));
-        retainModels(models);
+        for (Class<?> type : types) {
+            models.computeIfAbsent(
+                    type, same -> publisher.register(type, clients.model(group, type), Map.of(GROUP, group.name())));
+        }
+        Map.copyOf(models).forEach((type, service) -> {
+            if (!types.contains(type)) {
+                models.remove(type);
+                service.unregister();
+            }
+        });
     }
 
     private Map<String, String> properties() {
@@ -73,24 +110,16 @@ final class GroupServices {
         return all;
     }
 
-    private void register(Class<?> type, Object service, Map<String, String> properties) {
-        services.put(type, bundles.registerService(type.getName(), service, new Hashtable<>(properties)));
-    }
-
-    private void retainModels(Set<Class<?>> models) {
-        Map.copyOf(services).forEach((type, service) -> {
-            if (type != Group.class && !models.contains(type)) {
-                services.remove(type);
-                service.unregister();
-            }
-        });
-    }
-
-    /** Unregisters them all, because the node is about to leave the group. */
+    /**
+     * Unregisters them all, because the node is about to leave the group. Components have {@code leave.grace.ms} to
+     * deactivate. If one still waits for the group then, the leave ends that wait.
+     */
     synchronized void close() {
         closed = true;
         clients.leaving(group);
-        retainModels(Set.of());
-        services.values().forEach(ServiceRegistration::unregister);
+        publisher.unregister(
+                Stream.concat(models.values().stream(), groupService.stream()).toList(),
+                ConsortNode.runtime(group).leaveGrace().toNanos());
+        open.ifPresent(ServiceRegistration::unregister);
     }
 }

@@ -7,21 +7,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.host.ConsortNode;
 import org.consort.host.base.runtime.JvmEnvironment;
+import org.consort.internal.osgi.StaleWiring;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.BundleListener;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.FrameworkListener;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -30,12 +34,18 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The container's node. It starts when {@link NodeConfiguration} has accepted its settings. */
 @Component(service = NodeComponent.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class NodeComponent {
 
+    private static final Logger LOG = LoggerFactory.getLogger(NodeComponent.class);
     private static final String SUSPENDED = "consort.suspended.groups";
+
+    /** How long the components that use the {@link Node} may take to deactivate. */
+    private static final long UNREGISTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The groups whose configurations were just deleted, by name. Whoever removes one takes it over. */
     final Map<String, ConfiguredGroup> orphans = new ConcurrentHashMap<>();
@@ -47,12 +57,16 @@ public final class NodeComponent {
     final Map<String, List<?>> suspendedGroups;
 
     final Path data;
+    final ServicePublisher publisher;
     private final ConsortNode node;
     private final ServiceModuleRegistry modules = new ServiceModuleRegistry();
     private final BundleContext bundles;
     private final FrameworkListener whenStarted = this::frameworkChanged;
     private final BundleClients clients = new BundleClients(this::isStopping);
-    private Optional<ServiceRegistration<?>> service = Optional.empty();
+    private final BundleListener whenRewired = this::bundleChanged;
+    private final StopWatchdog stopWatchdog;
+    private final AtomicBoolean needsRefresh = new AtomicBoolean();
+    private Optional<ServicePublisher.Service> service = Optional.empty();
 
     /** Opens the node. */
     @Activate
@@ -64,7 +78,11 @@ public final class NodeComponent {
         JvmEnvironment environment = new JvmEnvironment(settings.name(), configuration.data, suspendedGroups);
         this.node = ConsortNode.open(settings, modules, environment);
         configuration.isNodeNeeded = () -> node.groups().stream().anyMatch(NodeComponent::holdsState);
+        this.publisher = new ServicePublisher(bundles, modules::notifyListeners);
+        this.stopWatchdog = new StopWatchdog(bundles, node::groups);
         bundles.addFrameworkListener(whenStarted);
+        bundles.addBundleListener(whenRewired);
+        bundles.addBundleListener(stopWatchdog);
     }
 
     /** The map is a service of the framework's own bundle, which no refresh stops. */
@@ -98,6 +116,25 @@ public final class NodeComponent {
 
     private void frameworkChanged(FrameworkEvent event) {
         if (event.getType() == FrameworkEvent.STARTED) {
+            modules.notifyListeners();
+        } else if (event.getType() == FrameworkEvent.PACKAGES_REFRESHED) {
+            checkWiring();
+        }
+    }
+
+    private void bundleChanged(BundleEvent event) {
+        if (event.getType() == BundleEvent.UPDATED || event.getType() == BundleEvent.UNINSTALLED) {
+            checkWiring();
+        }
+    }
+
+    private void checkWiring() {
+        Optional<String> stale = StaleWiring.find(bundles);
+        boolean wasStale = needsRefresh.getAndSet(stale.isPresent());
+        if (stale.isPresent() && !wasStale) {
+            LOG.warn("CONSORT-H725 {}", stale.get());
+        }
+        if (stale.isPresent() || wasStale) {
             modules.notifyListeners();
         }
     }
@@ -178,10 +215,9 @@ public final class NodeComponent {
     /** Registers the {@link Node}, now that it has its modules. */
     @Activate
     public void register() {
-        service = Optional.of(bundles.registerService(
-                Node.class.getName(),
-                clients.service(facade -> new NodeService(node, facade)),
-                new Hashtable<>(Map.of("name", node.name()))));
+        service = Optional.of(publisher.register(
+                Node.class, clients.service(facade -> new NodeService(node, facade)), Map.of("name", node.name())));
+        checkWiring();
     }
 
     /** Leaves all groups. Their state is kept, unless the whole container stops. */
@@ -190,7 +226,10 @@ public final class NodeComponent {
         orphans.keySet()
                 .forEach(name -> Optional.ofNullable(orphans.remove(name)).ifPresent(ConfiguredGroup::close));
         node.groups().forEach(clients::leaving);
-        service.ifPresent(ServiceRegistration::unregister);
+        publisher.unregister(service.stream().toList(), UNREGISTER_NANOS);
+        stopWatchdog.close();
+        bundles.removeBundleListener(stopWatchdog);
+        bundles.removeBundleListener(whenRewired);
         bundles.removeFrameworkListener(whenStarted);
         if (isStopping()) {
             node.close();

@@ -138,7 +138,15 @@ final class ContainerHealth {
                             + ", run 'consort versions raise'"));
         }
         notices.forEach(notice -> out.println("notice: " + notice));
-        wrong.forEach(problem -> out.println("problem: " + problem.text()));
+        wrong.stream()
+                .filter(problem -> !isCondition(problem.text()))
+                .forEach(problem -> out.println("problem: " + problem.text()));
+    }
+
+    private boolean isCondition(String text) {
+        return seen.stream()
+                .flatMap(group -> group.status().conditions().stream())
+                .anyMatch(condition -> condition.message().equals(text));
     }
 
     private void printGroups(PrintStream out) {

@@ -18,6 +18,7 @@ import org.consort.internal.NameSuggestions;
 import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ComponentStatus.Report;
 import org.consort.internal.osgi.ComponentStatus.Severity;
+import org.consort.internal.osgi.StaleWiring;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
@@ -115,6 +116,8 @@ public final class Problems {
             }
         }
         undelivered(delivered).forEach(found::add);
+        // The node reports this too, but its services may be among those that this bundle can't see.
+        StaleWiring.find(context).ifPresent(text -> found.add(new Problem(text, true)));
         missingNode().ifPresent(found::add);
         lateStart().ifPresent(found::add);
         etcdStart().ifPresent(found::add);
@@ -211,7 +214,7 @@ public final class Problems {
                 .filter(each -> MANY.matcher(each.getFactoryPid()).matches() && !delivered.contains(each.getPid()))
                 .map(each -> new Problem(
                         each.getPid()
-                                + ": has not been applied yet: if this persists, check the disk, and see the files in log/",
+                                + ": has not been applied yet: if this persists, see the log, check the disk, and look for a component that blocks Config Admin",
                         false));
     }
 

@@ -13,6 +13,7 @@ import org.consort.Group;
 import org.consort.Registration;
 import org.consort.feature.FeatureReader;
 import org.consort.internal.NameSuggestions;
+import org.consort.internal.osgi.OpenGroup;
 import org.consort.scheduler.Scheduler;
 import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
@@ -45,14 +46,15 @@ public final class NodeServices {
      * stable.
      */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addGroup(Group group) {
+    public void addGroup(OpenGroup open) {
+        Group group = open.group();
         EventHistory history = new EventHistory(group);
         groups.put(group, new Tracked(history, group.listen(history)));
     }
 
     /** Removes a group. */
-    public void removeGroup(Group group) {
-        Optional.ofNullable(groups.remove(group))
+    public void removeGroup(OpenGroup open) {
+        Optional.ofNullable(groups.remove(open.group()))
                 .ifPresent(tracked -> tracked.listener().close());
     }
 

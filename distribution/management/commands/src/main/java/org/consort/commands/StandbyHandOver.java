@@ -15,6 +15,7 @@ import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Transaction;
+import org.consort.internal.osgi.OpenGroup;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -46,7 +47,8 @@ public final class StandbyHandOver implements Function<Duration, Optional<String
 
     /** Adds a group, and lets the candidates compete again after a restart. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addGroup(Group group) {
+    public void addGroup(OpenGroup open) {
+        Group group = open.group();
         Database database;
         try {
             database = group.get(Database.class);
@@ -60,8 +62,8 @@ public final class StandbyHandOver implements Function<Duration, Optional<String
     }
 
     /** Removes a group. */
-    public void removeGroup(Group group) {
-        drains.remove(group);
+    public void removeGroup(OpenGroup open) {
+        drains.remove(open.group());
     }
 
     /**

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.apache.felix.http.jetty.ConnectorFactory;
-import org.consort.Group;
 import org.consort.commands.NodeServices;
 import org.consort.internal.TokenFile;
+import org.consort.internal.osgi.OpenGroup;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -77,13 +77,13 @@ public final class Server {
 
     /** Adds a group. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addGroup(Group group) {
-        servlet.add(group);
+    public void addGroup(OpenGroup open) {
+        servlet.add(open.group());
     }
 
     /** Removes a group. */
-    public void removeGroup(Group group) {
-        servlet.remove(group);
+    public void removeGroup(OpenGroup open) {
+        servlet.remove(open.group());
     }
 
     /**

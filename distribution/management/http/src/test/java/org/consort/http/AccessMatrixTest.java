@@ -29,6 +29,7 @@ import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
 import org.consort.internal.Role;
+import org.consort.internal.osgi.OpenGroup;
 import org.consort.junit.ConsortExtension;
 import org.consort.monitoring.Inventory;
 import org.consort.spi.Utf8;
@@ -167,7 +168,7 @@ class AccessMatrixTest {
     static void create_tables() {
         TABLES.forEach(table -> database().create(table).join());
         database().put("etcd.auth", Key.of("with-etcd-users"), new byte[0]).join();
-        NODE.addGroup(CONSORT.group("a"));
+        NODE.addGroup(new OpenGroup(CONSORT.group("a")));
     }
 
     @Test

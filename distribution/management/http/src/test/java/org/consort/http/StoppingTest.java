@@ -12,6 +12,7 @@ import org.consort.commands.NodeServices;
 import org.consort.commands.Problem;
 import org.consort.commands.Refusals;
 import org.consort.commands.Routes;
+import org.consort.internal.osgi.OpenGroup;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -43,13 +44,13 @@ class StoppingTest {
     @Test
     void the_outcome_stays_unknown_when_the_node_loses_the_group() {
         ApiRequest request = request();
-        node.removeGroup(request.group());
+        node.removeGroup(new OpenGroup(request.group()));
 
         assertEquals(Problem.UNKNOWN, Refusals.late(request).response().status());
     }
 
     private ApiRequest request() {
-        node.addGroup(CONSORT.group("a"));
+        node.addGroup(new OpenGroup(CONSORT.group("a")));
 
         Object request = Proxy.newProxyInstance(
                 getClass().getClassLoader(),

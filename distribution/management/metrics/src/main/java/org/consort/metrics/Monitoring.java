@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.felix.hc.api.HealthCheck;
-import org.consort.Group;
 import org.consort.feature.FeatureReader;
+import org.consort.internal.osgi.OpenGroup;
 import org.consort.spi.transport.Transport;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -50,13 +50,13 @@ public final class Monitoring {
 
     /** Adds a group. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addGroup(Group group) {
-        node.groups().add(group);
+    public void addGroup(OpenGroup open) {
+        node.groups().add(open.group());
     }
 
     /** Removes a group. */
-    public void removeGroup(Group group) {
-        node.groups().remove(group);
+    public void removeGroup(OpenGroup open) {
+        node.groups().remove(open.group());
     }
 
     /** Adds a transport. */

@@ -15,6 +15,7 @@ import org.apache.felix.webconsole.servlet.ServletConstants;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.View;
+import org.consort.internal.osgi.OpenGroup;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
@@ -52,13 +53,13 @@ public final class GroupsPage extends AbstractServlet {
 
     /** Adds a group. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addGroup(Group group) {
-        groups.add(group);
+    public void addGroup(OpenGroup open) {
+        groups.add(open.group());
     }
 
     /** Removes a group. */
-    public void removeGroup(Group group) {
-        groups.remove(group);
+    public void removeGroup(OpenGroup open) {
+        groups.remove(open.group());
     }
 
     /** Writes the part of the page between the console's header and footer. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.consort.Group;
+import org.consort.internal.osgi.OpenGroup;
 import org.consort.spi.Settings;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -46,7 +47,7 @@ public final class EtcdComponent {
             @Reference ConfigurationAdmin admin,
             Map<String, Object> configuration,
             @Reference(cardinality = ReferenceCardinality.AT_LEAST_ONE, policyOption = ReferencePolicyOption.GREEDY)
-                    List<Group> groups)
+                    List<OpenGroup> open)
             throws IOException, InvalidSyntaxException {
         Map<String, String> values = new HashMap<>();
         configuration.forEach(
@@ -55,6 +56,7 @@ public final class EtcdComponent {
         String name = Objects.requireNonNullElse(values.remove("group"), "main");
         EtcdSettings settings =
                 EtcdSettings.of(values, Path.of(Objects.toString(context.getProperty("consort.home"), "")));
+        List<Group> groups = open.stream().map(OpenGroup::group).toList();
         Group group = groups.stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()

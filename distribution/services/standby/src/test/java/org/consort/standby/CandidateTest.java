@@ -16,6 +16,7 @@ import java.util.concurrent.FutureTask;
 import org.consort.commands.Endpoint;
 import org.consort.commands.StandbyHandOver;
 import org.consort.internal.Daemons;
+import org.consort.internal.osgi.OpenGroup;
 import org.consort.junit.ConsortExtension;
 import org.consort.processes.Await;
 import org.consort.processes.Program;
@@ -131,7 +132,7 @@ class CandidateTest {
                 inFolder("echo fenced >>log"));
         awaitListed("active a - \\d+ b");
         StandbyHandOver handOver = new StandbyHandOver();
-        handOver.addGroup(consort.group("a"));
+        handOver.addGroup(new OpenGroup(consort.group("a")));
 
         assertEquals(Optional.of("standby services: web"), handOver.apply(Duration.ofMinutes(1)));
         Await.until(
@@ -141,7 +142,7 @@ class CandidateTest {
         awaitListed("active b - \\d+ -");
         assertEquals(List.of("saved", "started"), Files.readAllLines(folder.resolve("log")));
         node = stopping;
-        new StandbyHandOver().addGroup(consort.group("a"));
+        new StandbyHandOver().addGroup(new OpenGroup(consort.group("a")));
         awaitListed("active b - \\d+ a");
     }
 

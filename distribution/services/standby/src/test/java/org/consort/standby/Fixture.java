@@ -11,6 +11,7 @@ import org.consort.commands.CommandRunner;
 import org.consort.commands.Endpoint;
 import org.consort.commands.LocalEndpoint;
 import org.consort.commands.NodeServices;
+import org.consort.internal.osgi.OpenGroup;
 
 /** Takes the launcher's place. */
 final class Fixture {
@@ -25,7 +26,7 @@ final class Fixture {
 
     static Endpoint endpoint(Group group) {
         NodeServices services = new NodeServices();
-        services.addGroup(group);
+        services.addGroup(new OpenGroup(group));
         return new LocalEndpoint(services, () -> false);
     }
 
