@@ -14,6 +14,9 @@
       </includes>
       <excludes>
         <exclude>org.consort:consort-embedded</exclude>
+        <exclude>org.consort:consort-http</exclude>
+        <exclude>org.consort:consort-console</exclude>
+        <exclude>org.consort:consort-metrics</exclude>
       </excludes>
     </dependencySet>
     <dependencySet>
@@ -27,7 +30,24 @@
       <excludes>
         <exclude>org.apache.felix:org.apache.felix.framework</exclude>
         <exclude>org.apache.felix:org.apache.felix.gogo.*</exclude>
+        <exclude>org.apache.felix:org.apache.felix.http.*</exclude>
+        <exclude>org.apache.felix:org.apache.felix.healthcheck.api</exclude>
       </excludes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>console</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>org.consort:consort-http</include>
+        <include>org.consort:consort-console</include>
+        <include>org.consort:consort-metrics</include>
+        <include>org.apache.felix:org.apache.felix.http.*</include>
+        <include>org.apache.felix:org.apache.felix.healthcheck.api</include>
+        <include>io.prometheus:*</include>
+        <include>com.google.code.findbugs:jsr305</include>
+        <include>commons-fileupload:commons-fileupload</include>
+        <include>commons-io:commons-io</include>
+      </includes>
     </dependencySet>
     <!-- Apache's download has a shell, and a second one would kill it. -->
     <dependencySet>

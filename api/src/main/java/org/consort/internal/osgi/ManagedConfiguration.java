@@ -56,6 +56,7 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
 
     private volatile Arrival latest;
     private boolean isFromFile = true;
+    private long updates;
     private Optional<CachedCopy> unconfirmed;
     private Optional<Future<?>> timer = Optional.empty();
     private long retrySeconds = 1;
@@ -93,6 +94,7 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
                 retrySeconds = 1;
             }
             latest = next;
+            updates++;
             apply();
         } finally {
             lock.unlock();
@@ -140,6 +142,11 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
      */
     public boolean isFromFile() {
         return isFromFile;
+    }
+
+    /** How often {@link #update} was called, also with the same settings. Only the target may call this. */
+    public long updates() {
+        return updates;
     }
 
     private Arrival arrival(ConfigurationVersion version) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,14 +55,14 @@ class StockFrameworksTest {
 
     @Test
     @Tag("full")
-    void the_readme_leads_to_two_nodes_whose_row_survives_an_unrelated_bundle() throws Exception {
+    void the_readme_leads_to_two_nodes_that_take_bundles_switch_their_stack_and_serve_the_console() throws Exception {
         run("mkdir -p felix/bundle felix/conf; cd felix\n" + BARE_FELIX
                 + "cp \"$STOCK\"/*.jar bundle; rm bundle/*felix.main* bundle/org.eclipse*");
         Path built = folder.resolve("distribution/container/osgi/target/quick");
         Files.createSymbolicLink(Files.createDirectories(built).resolve("consort-osgi"), OSGI.toAbsolutePath());
         run(step("README.md", "felix-install"));
-        run("sed -i 's/\\b7800\\b/%d/; s/\\b7801\\b/%d/' felix*/load/*"
-                .formatted(TestHome.freePort(), TestHome.freePort()));
+        run("sed -i 's/\\b7800\\b/%d/; s/\\b7801\\b/%d/; s/\\b7900\\b/%d/; s/\\b7901\\b/%d/' felix*/load/*"
+                .formatted(TestHome.freePort(), TestHome.freePort(), TestHome.freePort(), TestHome.freePort()));
         String command = find("README.md", "Run `(java .*?)` in both folders");
         Map<String, Console> both = Map.of("a", start("felix", command), "b", start("felix-b", command));
 
@@ -69,12 +71,55 @@ class StockFrameworksTest {
                 .forEach(line -> both.get(line.substring(0, 1)).type(line.substring(3)));
         both.get("b").await("twelve");
 
-        run("for each in felix felix-b; do cp $(find '%s' -name '*felix.metatype*') $each/load; done"
+        run("for each in felix felix-b; do cp $(find '%s' -name '*felix.metatype*') $each/deploy; done"
                 .formatted(ConsortScript.distribution()));
         for (Console node : both.values()) {
-            Await.until("Metatype runs", () -> node.type("lb -s").matches("(?s).*Active[^\n]*metatype.*"), node::log);
+            Await.until(
+                    "Metatype runs", () -> node.type("lb -s").matches("(?s).*Active[^\n]*felix.metatype.*"), node::log);
             assertTrue(node.type("consort:db get stock chairs").contains("twelve"), node::log);
             assertFalse(node.log().matches("(?s).*(leaves|ERROR|Exception).*"), node::log);
+        }
+
+        switchTheStack(both.get("a"), both.get("b"));
+        addTheConsole(both.get("a"));
+        both.get("a").type("consort:backup main.backup");
+        stop();
+        run("cd felix; rm -r consort-data/log-main\n" + step(GUIDE, "felix-restore"));
+        Console restored = start("felix", command);
+        assertTrue(restored.type("consort:db get stock chairs").contains("twelve"), restored::log);
+    }
+
+    private static void switchTheStack(Console a, Console b) throws Exception {
+        String update = step(GUIDE, "felix-switch");
+        a.type(update);
+        b.await("the group runs on \"quorum over aeron\"");
+
+        b.type(update.replace("quorum", "ring").replace("aeron", "tcp"));
+        b.await("CONSORT-H726");
+        String remedy = "consort:stack set main ring --transport tcp";
+        assertTrue(b.type("consort:status").contains(remedy), b::log);
+        b.type(remedy);
+        assertTrue(a.type("consort:db get stock chairs").contains("twelve"), a::log);
+        assertFalse(b.type("consort:status --wait 50").contains(remedy), b::log);
+    }
+
+    private void addTheConsole(Console node) throws Exception {
+        int port = TestHome.freePort();
+        run("mkdir copy; cp -R \"$CONSORT_OSGI/console\" copy; sed -i s/7880/%d/ copy/console/*.cfg; OSGI=copy\n"
+                        .formatted(port)
+                + step("README.md", "felix-console"));
+        Map.of("", "<title>", "metrics", "consort_", "v1/groups", "ACTIVE")
+                .forEach((path, text) -> assertDoesNotThrow(
+                        () -> Await.until("/" + path, () -> page(port, path).contains(text), node::log)));
+        assertFalse(node.type("consort:status --wait 50").contains("problem"), node::log);
+    }
+
+    private static String page(int port, String path) {
+        try (InputStream in =
+                URI.create("http://127.0.0.1:" + port + "/" + path).toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException notYet) {
+            return "";
         }
     }
 

@@ -129,7 +129,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         } else {
             changeRunning(group.get(), next);
         }
-        return edits.flatMap(StackEdits::difference);
+        return edits.flatMap(known -> known.notice(configuration.updates()));
     }
 
     private void changeRunning(Group group, Map<String, String> next) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.MemberId;
@@ -45,6 +46,12 @@ final class StackEdits {
     private Optional<CompletableFuture<Outcome<StackChangeResult>>> vote = Optional.empty();
     private int refusals;
     private String reason = "";
+
+    /** The first update is the one with which the node has started. */
+    private long seenUpdates = 1;
+
+    /** The version of the last update, and the stack that the group ran on in spite of it. */
+    private Optional<StackRecord> ignored = Optional.empty();
 
     /** @param joinedWith what the node has first joined with. It adopts the group's stack, so that is not an edit */
     StackEdits(StackRecord joinedWith, Path data, Runnable whenDecided) {
@@ -134,6 +141,41 @@ final class StackEdits {
 
     private PostponedException undecided() {
         return new PostponedException("the group to decide on the stack \"" + proposed() + "\"");
+    }
+
+    /**
+     * What the operator should know about the stack. Call it when the latest version is dealt with. An update can't
+     * select a stack with lines that it leaves as they were, but its author may expect that, so this logs a warning.
+     *
+     * @param updates how many updates Config Admin has delivered
+     * @throws PostponedException as {@link #difference} does
+     */
+    Optional<String> notice(long updates) {
+        Optional<String> difference = difference();
+        ProtocolStack running = GroupConfiguration.stack(record.current());
+        boolean isNew = updates > seenUpdates;
+        seenUpdates = updates;
+        ignored = (isNew ? Optional.of(record) : ignored)
+                .filter(last -> last.equals(record) && !GroupConfiguration.hasStack(last.configured(), running));
+        if (ignored.isEmpty()) {
+            return difference;
+        }
+        String group = GroupConfiguration.name(record.configured());
+        ProtocolStack configured = GroupConfiguration.stack(record.configured());
+        String why = "its stack \"" + configured + "\" is not applied, because only the keys that an update changes are"
+                + " proposed to the group. To switch, run '" + command(group, configured)
+                + "'. To keep the group's stack, write it into the configuration";
+        if (isNew) {
+            LOG.warn(
+                    "CONSORT-H726 group={} runs on \"{}\". Its configuration was updated, but {}", group, running, why);
+        }
+        return Optional.of("is out of date: the group runs on \"" + running + "\". It was updated, but " + why);
+    }
+
+    private static String command(String group, ProtocolStack stack) {
+        StringBuilder line = new StringBuilder("consort:stack set " + group + " " + stack.protocol());
+        new TreeMap<>(stack.settings()).forEach((key, value) -> line.append(" " + key + "=" + value));
+        return line + " --transport " + stack.transport();
     }
 
     /**

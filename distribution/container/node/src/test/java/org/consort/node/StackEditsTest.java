@@ -84,6 +84,31 @@ class StackEditsTest {
     }
 
     @Test
+    void an_update_whose_stack_is_not_applied_is_reported_with_the_remedy() {
+        runs = MOVED;
+        reconcile();
+        assertFalse(edits.notice(1).orElseThrow().contains("not applied"), "nobody has updated it");
+
+        reconcile("protocol=ring");
+        assertTrue(edits.notice(2).orElseThrow().contains("run 'consort:stack set orders ring --transport tcp'"));
+        reconcile("protocol=ring");
+        assertTrue(edits.notice(2).orElseThrow().contains("not applied"), "it is still not applied");
+        assertEquals(List.of(), proposed);
+
+        runs = GroupConfiguration.stack(file());
+        reconcile();
+        assertEquals(Optional.empty(), edits.notice(2));
+    }
+
+    @Test
+    void an_update_that_is_applied_is_not_reported() {
+        assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
+        accept();
+        reconcile("protocol=quorum");
+        assertEquals(Optional.empty(), edits.notice(2));
+    }
+
+    @Test
     void a_missing_line_does_not_change_a_running_group() {
         runs = MOVED;
         reconcile("protocol=quorum", "quorum.storage=durable", "transport=fast");

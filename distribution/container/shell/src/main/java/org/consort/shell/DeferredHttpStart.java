@@ -8,11 +8,14 @@ import org.consort.Group;
 import org.consort.View;
 import org.consort.commands.NodeServices;
 import org.consort.internal.Daemons;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +45,6 @@ public final class DeferredHttpStart {
     private static final long LATEST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final NodeServices node;
-    private final Runnable lateBundles;
     private volatile boolean stopped;
     private volatile boolean over;
     private volatile Optional<String> failure = Optional.empty();
@@ -50,10 +52,20 @@ public final class DeferredHttpStart {
     /** Starts to wait, on a separate thread. */
     @Activate
     public DeferredHttpStart(
-            @Reference(target = "(consort.start=late)") Runnable lateBundles, @Reference NodeServices node) {
+            @Reference(
+                            target = "(consort.start=late)",
+                            cardinality = ReferenceCardinality.OPTIONAL,
+                            policyOption = ReferencePolicyOption.GREEDY)
+                    @Nullable
+                    Runnable lateBundles,
+            @Reference NodeServices node) {
         this.node = node;
-        this.lateBundles = lateBundles;
-        Daemons.start(this::startWhenSettled, "consort-late-start");
+        if (lateBundles == null) {
+            // Only our launcher defers bundles.
+            over = true;
+        } else {
+            Daemons.start(() -> startWhenSettled(lateBundles), "consort-late-start");
+        }
     }
 
     /** Stops waiting. */
@@ -72,7 +84,7 @@ public final class DeferredHttpStart {
         return failure;
     }
 
-    private void startWhenSettled() {
+    private void startWhenSettled(Runnable lateBundles) {
         long began = System.nanoTime();
         long stableSince = began;
         List<Long> before = List.of();

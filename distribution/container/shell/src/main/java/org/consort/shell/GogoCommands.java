@@ -1,11 +1,20 @@
 package org.consort.shell;
 
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.felix.service.command.CommandSession;
@@ -35,6 +44,7 @@ import org.osgi.service.component.annotations.Reference;
 public final class GogoCommands {
 
     private static final String STATUS = "status [--wait DURATION] [--local] [--json] [--watch]";
+    private static final String BACKUP = "backup FILE [--group GROUP]";
 
     private final NodeServices node;
     private final Problems problems;
@@ -90,7 +100,7 @@ public final class GogoCommands {
         switch (verb) {
             case "help" -> out.print(help(words.isEmpty() ? verb : words.get(0).replaceFirst("^consort:", "")));
             case "status" -> status(new CommandLine(STATUS, words), out);
-            case "backup" -> backup(words, out);
+            case "backup" -> backup(words, session.currentDir(), out);
             default ->
                 new CommandRunner(Stream.concat(Stream.of(verb), words.stream()).toList(), "")
                         .run(new LocalEndpoint(node, out::checkError), session.currentDir(), out);
@@ -100,9 +110,11 @@ public final class GogoCommands {
     private static String help(String verb) {
         if (verb.equals("help")) {
             return CommandCatalogue.overview()
-                    + "  status\n\n'help COMMAND' explains a command. 'felix:help' lists those of the OSGi framework.\n";
+                    + "  backup\n  status\n\n'help COMMAND' explains a command. 'felix:help' lists those of the OSGi framework.\n";
         } else if (verb.equals("status")) {
             return STATUS + "\n    Show the health of this node, and any problems. --local ignores missing voters\n";
+        } else if (verb.equals("backup")) {
+            return BACKUP + "\n    Save the state of a running group in a new file on this node's machine\n";
         } else if (CommandCatalogue.of(verb).isEmpty()) {
             throw new IllegalArgumentException(
                     "'" + verb + "' is not a Consort command; for other commands, try: felix:help " + verb);
@@ -124,18 +136,62 @@ public final class GogoCommands {
         }
     }
 
-    /** Writes a backup to the output. Only {@code consort backup} calls this, and verifies what it receives. */
-    private void backup(List<String> words, PrintStream out) {
-        if (words.indexOf("--binary") != 0) {
-            throw new IllegalArgumentException("run 'consort backup FILE' outside this shell");
+    /**
+     * With {@code --binary}, writes to the output. {@code consort backup} calls that, and verifies what it receives.
+     */
+    private void backup(List<String> words, Path directory, PrintStream out) {
+        if (words.indexOf("--binary") == 0) {
+            backup(onlyGroup(words.stream().skip(1).findFirst()), out);
+            return;
         }
-        List<Group> groups = words.size() > 1 ? List.of(node.group(words.get(1))) : node.groups();
+        CommandLine line = new CommandLine(BACKUP, words);
+        Path file = directory
+                .resolve(line.operands(1).stream()
+                        .findFirst()
+                        .orElseThrow(() -> new IllegalArgumentException("usage: " + BACKUP)))
+                .toAbsolutePath()
+                .normalize();
+        Group group = onlyGroup(line.value("--group"));
+        try {
+            save(group, file);
+        } catch (IOException e) {
+            throw new CommandException(CommandException.FAILED, "no backup was taken: " + e);
+        }
+        out.println("saved group '" + group.name() + "' in " + file);
+    }
+
+    /** Only this user can read the file. It gets its name when it is complete and on disk. */
+    private static void save(Group group, Path file) throws IOException {
+        Path folder = Objects.requireNonNullElse(file.getParent(), file);
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new IllegalArgumentException(file + " already exists: choose another name");
+        } else if (!Files.isDirectory(folder)) {
+            throw new IllegalArgumentException(folder + " is not a directory: create it first");
+        }
+        Path draft = Files.createTempFile(folder, file.getFileName() + ".", ".part");
+        try (FileOutputStream to = new FileOutputStream(draft.toFile());
+                FileChannel names = FileChannel.open(folder)) {
+            backup(group, to);
+            to.getFD().sync();
+            Files.move(draft, file);
+            names.force(true);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+    }
+
+    private static void backup(Group group, OutputStream to) {
+        if (Outcome.of(group.backup(to)).join() instanceof Outcome.Failure<?> failure) {
+            throw new CommandException(CommandException.FAILED, failure.detail());
+        }
+    }
+
+    private Group onlyGroup(Optional<String> name) {
+        List<Group> groups = name.map(node::group).map(List::of).orElseGet(node::groups);
         if (groups.size() != 1) {
             throw new IllegalArgumentException("specify one of this node's groups with --group: "
                     + groups.stream().map(Group::name).toList());
         }
-        if (Outcome.of(groups.get(0).backup(out)).join() instanceof Outcome.Failure<?> failure) {
-            throw new CommandException(CommandException.FAILED, failure.detail());
-        }
+        return groups.get(0);
     }
 }

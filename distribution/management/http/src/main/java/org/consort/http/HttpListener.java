@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Has Felix HTTP listen at an address. Felix HTTP opens its port when it gets a configuration
- * ({@code org.apache.felix.http.require.config} is set in {@code container.properties}), and closes it when that is
+ * ({@code org.apache.felix.http.require.config} is set in the framework's properties), and closes it when that is
  * deleted.
  */
 final class HttpListener implements HttpConfiguration.Customizer {
@@ -138,7 +138,7 @@ final class HttpListener implements HttpConfiguration.Customizer {
         } catch (IOException e) {
             throw new IllegalStateException(
                     "org.consort.http: can't listen on " + settings.address() + ": " + e.getMessage()
-                            + ". Set another 'port' in etc/org.consort.http.cfg",
+                            + ". Set another 'port' in org.consort.http.cfg",
                     e);
         }
     }

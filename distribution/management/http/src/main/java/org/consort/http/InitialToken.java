@@ -26,16 +26,29 @@ final class InitialToken {
 
     private InitialToken() {}
 
-    /** The file of tokens: the configured one, else one in the node's data folder. */
+    /** The file of tokens: the configured one, else one in the container's data folder. */
     static Path place(HttpSettings settings, BundleContext bundles) {
         return settings.credentials()
                 .or(() -> Optional.ofNullable(bundles.getProperty("consort.data"))
-                        .map(data -> Path.of(data, "http-tokens")))
+                        .map(data -> created(Path.of(data)).resolve("http-tokens")))
                 .or(() -> Optional.ofNullable(bundles.getProperty("consort.home"))
                         .map(home -> Path.of(home, "data", "http-tokens")))
                 .orElseThrow(
                         () -> new IllegalArgumentException(
                                 "org.consort.http: there is no directory for a token: set the framework property consort.data"));
+    }
+
+    /** In another container than ours, the server may start before the node has created its directory. */
+    private static Path created(Path data) {
+        try {
+            return Files.isDirectory(data)
+                    ? data
+                    : Files.createDirectories(
+                            data, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "org.consort.http: the directory " + data + " can't be created: " + e, e);
+        }
     }
 
     /**
