@@ -5,4 +5,6 @@ module org.consort.links {
 
     exports org.consort.links;
     exports org.consort.links.handshake;
+    exports org.consort.links.nio;
+    exports org.consort.links.transport;
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +53,17 @@ class DocumentsTest {
 
         assertTrue(documents.size() > 5, "documents found: " + documents);
         assertEquals(List.of(), broken);
+    }
+
+    @Test
+    void the_template_of_a_transport_stays_small() throws IOException {
+        try (Stream<Path> files = Files.walk(Repository.root().resolve("docs/templates/transport/src/main/java"))) {
+            long lines = files.filter(Files::isRegularFile)
+                    .mapToLong(file -> Repository.text(file).lines().count())
+                    .sum();
+            assertTrue(
+                    lines > 0 && lines <= 400, lines + " lines: move what other transports need too into the library");
+        }
     }
 
     @Test

@@ -11,22 +11,21 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.consort.MemberId;
-import org.consort.links.InboundLink;
 import org.consort.links.NetworkErrors;
 import org.consort.links.ProgressReporter;
 import org.consort.links.Rejection;
 import org.consort.links.handshake.HandshakeResponse;
+import org.consort.links.nio.AcceptedSocket;
+import org.consort.links.nio.SocketInboundLink;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.ChannelRequest;
-import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A link from another member. It reassembles the received data into frames, and is up when the dialling node's data
  * stream arrives.
  */
-final class AeronInboundLink implements InboundLink, ControlConnection.Listener {
+final class AeronInboundLink extends SocketInboundLink {
 
     /** The maximum number of messages in a row before other links are served. */
     private static final int MESSAGES_PER_TURN = 32;
@@ -63,9 +62,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
      */
     record End(TransportContext context, AeronLinkEventLoop loop, ChannelRequest request, int dataPort) {}
 
-    private final MemberId from;
-    private final ControlConnection control;
-    private final AeronInboundHandshake.CheckedRequest checkedRequest;
+    private final AcceptedSocket accepted;
     private final TransportContext context;
     private final AeronLinkEventLoop loop;
     private final Owner owner;
@@ -88,10 +85,9 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     private long reads;
     private Runnable whenClosed = () -> {};
 
-    AeronInboundLink(AeronInboundHandshake.CheckedRequest checkedRequest, End end, Owner owner) {
-        this.checkedRequest = checkedRequest;
-        this.from = checkedRequest.request().from();
-        this.control = checkedRequest.control();
+    AeronInboundLink(AcceptedSocket accepted, End end, Owner owner) {
+        super(accepted);
+        this.accepted = accepted;
         this.loop = end.loop();
         this.context = end.context();
         this.request = end.request();
@@ -101,16 +97,6 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         ThreadLocalRandom random = ThreadLocalRandom.current();
         this.stream = new DataStream(
                 end.dataPort(), random.nextInt(2, Integer.MAX_VALUE), random.nextInt(2, Integer.MAX_VALUE));
-    }
-
-    @Override
-    public Optional<LinkAuthenticator.Accepted> exchange() {
-        return checkedRequest.exchange();
-    }
-
-    @Override
-    public MemberId from() {
-        return from;
     }
 
     @Override
@@ -135,7 +121,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     /** Opens the data stream, or refuses the link. */
     void begin() {
         deadlineNanos = System.nanoTime() + context.handshakeNanos();
-        Optional<String> lacking = context.driver().spaceShortage(1, checkedRequest.termBytes());
+        Optional<String> lacking = context.driver().spaceShortage(1, TcpListener.termBytes(accepted.request()));
         if (lacking.isPresent()) {
             refuse("there is no room for another link: " + lacking.get());
             return;
@@ -148,10 +134,10 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     }
 
     private void refuse(String reason) {
-        context.clientWarnings().warn("link from " + from + " refused: " + reason, checkedRequest.address());
+        context.clientWarnings().warn("link from " + from() + " refused: " + reason, accepted.address());
         context.counters().refusedHandshakes.increment();
         Rejection no = new Rejection(ConnectFailure.SILENT, Optional.of(request.self()), reason);
-        checkedRequest.answer(HandshakeResponse.refused(no));
+        accepted.answer(HandshakeResponse.refused(no));
         end();
     }
 
@@ -161,7 +147,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
      */
     void dismiss() {
         if (state == State.WAITING) {
-            control.send(WireFormat.CONTROL_GOODBYE);
+            connection.send(WireFormat.CONTROL_GOODBYE);
         }
         end();
     }
@@ -180,7 +166,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         }
         whenClosed = gone;
         state = State.LEAVING;
-        control.send(WireFormat.CONTROL_GOODBYE);
+        connection.send(WireFormat.CONTROL_GOODBYE);
     }
 
     /** Continues what is in progress. Returns the amount of work done. */
@@ -212,7 +198,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
                 if (subscription != null) {
                     state = State.WAITING;
                     deadlineNanos = nowNanos + STEPS_OF_DIALLER * context.handshakeNanos();
-                    checkedRequest.answer(HandshakeResponse.accepted(request.self(), stream.extension()));
+                    accepted.answer(HandshakeResponse.accepted(request.self(), stream.extension()));
                 }
             }
         } catch (AeronException e) {
@@ -291,7 +277,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
 
     private void reportProgress() {
         if (state == State.UP) {
-            control.send(WireFormat.PROGRESS);
+            connection.send(WireFormat.PROGRESS);
         }
     }
 
@@ -347,7 +333,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         int offset = receiveBuffer.start() + WireFormat.LENGTH_BYTES;
         receiveBuffer.consume(whole);
         if (state != State.LEAVING) {
-            owner.frame(from, receiveBuffer.slab(), offset, length);
+            owner.frame(from(), receiveBuffer.slab(), offset, length);
         }
         return true;
     }
@@ -364,7 +350,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         if (told) {
             owner.goodbye(this);
         }
-        control.send(WireFormat.GOODBYE_ACK);
+        connection.send(WireFormat.GOODBYE_ACK);
         finish();
         return false;
     }
@@ -372,7 +358,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     private void closeForBadInput(String what) {
         why = "the peer sent " + what;
         context.counters().badFrames.increment();
-        context.clientWarnings().warn("link from " + from + " closed: " + why, checkedRequest.address());
+        context.clientWarnings().warn("link from " + from() + " closed: " + why, accepted.address());
         finish();
     }
 
@@ -396,7 +382,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
             context.counters().linksIn.decrement();
         }
         state = State.GONE;
-        control.close();
+        connection.close();
         receiveBuffer.close();
         if (subscription != null) {
             subscription.close();
@@ -404,11 +390,6 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
             loop.client().cancelReceiving(registration);
         }
         whenClosed.run();
-    }
-
-    @Override
-    public void connected() {
-        throw new IllegalStateException("the control connection of a link connected twice");
     }
 
     @Override

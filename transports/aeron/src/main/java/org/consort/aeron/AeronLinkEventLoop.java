@@ -1,20 +1,13 @@
 package org.consort.aeron;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.agrona.concurrent.YieldingIdleStrategy;
-import org.consort.links.LinkEventLoop;
 import org.consort.links.NetworkErrors;
-import org.jspecify.annotations.Nullable;
+import org.consort.links.nio.SelectorEventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * sleeps in its selector. A task, a timer or a peer's bell wakes it at once; data that comes without a bell is found
  * when the sleep ends.
  */
-final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
+final class AeronLinkEventLoop extends SelectorEventLoop {
 
     private static final Logger LOG = LoggerFactory.getLogger(AeronLinkEventLoop.class);
 
@@ -33,9 +26,6 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
      * per socket.
      */
     private static final int DRIVER_CYCLES = 16;
-
-    /** The maximum number of tasks in a row before the links are served again. */
-    private static final int JOBS_PER_TURN = 256;
 
     /** The interval at which control connections are checked while there is work. */
     private static final long CONTROL_POLL_NANOS = 100_000;
@@ -63,37 +53,19 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
 
     private final TransportContext context;
     private final AeronClient client;
-    private final Selector selector;
-    private final Queue<Runnable> jobs = new ConcurrentLinkedQueue<>();
-    private final TimerQueue timers = new TimerQueue();
     private final List<Part> parts = new ArrayList<>();
-    private final Consumer<SelectionKey> ready = key -> ((ControlConnection) key.attachment()).ready();
-    private List<Runnable> endTasks = new ArrayList<>();
-    private List<Runnable> spareEndTasks = new ArrayList<>();
     private List<AeronOutboundLink> bells = new ArrayList<>();
     private List<AeronOutboundLink> spareBells = new ArrayList<>();
-    private volatile boolean stopping;
-    private volatile boolean asleep;
-    private volatile @Nullable Thread thread;
     private long nowNanos = System.nanoTime();
     private long workedAtNanos = nowNanos;
     private long controlPollNanos = nowNanos;
     private boolean reopening;
 
     AeronLinkEventLoop(TransportContext context, String endpoint) {
+        super(context);
         this.context = context;
         this.client = new AeronClient(
                 context.driver(), endpoint, context.settings().media().silenceMillis());
-        try {
-            selector = Selector.open();
-        } catch (IOException e) {
-            throw new UncheckedIOException("transport aeron cannot open a selector", e);
-        }
-    }
-
-    /** The selector for the control connections of this loop. */
-    Selector selector() {
-        return selector;
     }
 
     AeronClient client() {
@@ -103,30 +75,6 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
     /** When the current iteration began. */
     long nowNanos() {
         return nowNanos;
-    }
-
-    @Override
-    public boolean isCurrent() {
-        return Thread.currentThread() == thread;
-    }
-
-    /** Runs the job soon, in the order of the calls. Callable from any thread. Ignored once the loop has ended. */
-    @Override
-    public void execute(Runnable job) {
-        jobs.add(job);
-        if (asleep) {
-            selector.wakeup();
-        }
-    }
-
-    @Override
-    public ScheduledTask schedule(Runnable task, long inNanos) {
-        return timers.add(System.nanoTime() + Math.max(0, inNanos), task);
-    }
-
-    @Override
-    public void atEnd(Runnable end) {
-        endTasks.add(end);
     }
 
     /** Sends a bell on this link when its data is on its way. */
@@ -145,47 +93,18 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
         parts.remove(part);
     }
 
-    /** Ends the loop after the current iteration. Callable from any thread. */
-    void stop() {
-        stopping = true;
-        selector.wakeup();
+    @Override
+    protected void iterate() throws IOException {
+        if (doWork() > 0) {
+            workedAtNanos = nowNanos;
+        } else {
+            idle();
+        }
     }
 
     @Override
-    public void run() {
-        thread = Thread.currentThread();
-        try {
-            while (!stopping) {
-                runOnce();
-            }
-        } finally {
-            end();
-        }
-    }
-
-    private void runOnce() {
-        try {
-            // An interrupt that a group left behind would close the driver's sockets.
-            Thread.interrupted();
-            if (doWork() > 0) {
-                workedAtNanos = nowNanos;
-            } else {
-                idle();
-            }
-        } catch (RuntimeException | IOException | Error e) {
-            context.counters().handlerErrors.increment();
-            context.clientWarnings().warn("an iteration of transport aeron failed, the next one continues: " + e, e);
-            LOG.debug("an iteration failed", e);
-        }
-    }
-
-    private void end() {
+    protected void onEnd() {
         client.close();
-        try {
-            selector.close();
-        } catch (IOException e) {
-            LOG.debug("a selector did not close", e);
-        }
     }
 
     private int doWork() throws IOException {
@@ -204,12 +123,10 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
         // Before the timers: an answer that came while the loop was blocked must not count as a timeout.
         if (nowNanos - controlPollNanos > CONTROL_POLL_NANOS) {
             controlPollNanos = nowNanos;
-            work += selector.selectNow(ready);
+            work += select(0);
         }
-        while (timers.fire(nowNanos)) {
-            work++;
-        }
-        finish();
+        work += runTimers(nowNanos);
+        runEndTasks();
         return work;
     }
 
@@ -224,27 +141,6 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
         }
         // The driver's own heartbeats are no reason to stay awake.
         return 0;
-    }
-
-    private int runJobs() {
-        int ran = 0;
-        Runnable job = jobs.poll();
-        while (job != null) {
-            job.run();
-            ran++;
-            job = ran < JOBS_PER_TURN ? jobs.poll() : null;
-        }
-        return ran;
-    }
-
-    private void finish() {
-        List<Runnable> now = endTasks;
-        endTasks = spareEndTasks;
-        spareEndTasks = now;
-        for (int i = 0; i < now.size(); i++) {
-            now.get(i).run();
-        }
-        now.clear();
     }
 
     private void sendBells() {
@@ -309,22 +205,18 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
 
     private void sleep() throws IOException {
         long most = parts.isEmpty() ? UNUSED_SLEEP_MILLIS : SLEEP_MILLIS;
-        long now = System.nanoTime();
-        long millis = TimeUnit.NANOSECONDS.toMillis(timers.next(now, TimeUnit.MILLISECONDS.toNanos(most)) - now);
-        asleep = true;
-        int events = 0;
-        if (millis <= 0) {
-            events = selector.selectNow(ready);
-            YieldingIdleStrategy.INSTANCE.idle();
-        } else if (jobs.isEmpty() && !stopping) {
+        long millis = TimeUnit.NANOSECONDS.toMillis(untilTimerNanos(TimeUnit.MILLISECONDS.toNanos(most)));
+        if (millis > 0) {
             context.counters().sleeps.increment();
-            events = selector.select(ready, millis);
         }
-        asleep = false;
+        int events = select(millis);
+        if (millis <= 0) {
+            YieldingIdleStrategy.INSTANCE.idle();
+        }
         controlPollNanos = System.nanoTime();
         if (events > 0) {
             workedAtNanos = controlPollNanos;
         }
-        finish();
+        runEndTasks();
     }
 }

@@ -10,17 +10,17 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.consort.links.Endpoint;
 import org.consort.links.NetworkErrors;
-import org.consort.links.OutboundLink;
+import org.consort.links.nio.DialledSocket;
+import org.consort.links.nio.SocketOutboundLink;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel.Offer;
-import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A link to another member. Frames are sent as one stream of bytes, split into messages as large as a datagram. Large
  * frames are copied once, from their slabs into Aeron's log. Small ones are collected until the burst ends.
  */
-final class AeronOutboundLink implements OutboundLink, ControlConnection.Listener {
+final class AeronOutboundLink extends SocketOutboundLink {
 
     private static final int ADMIN_TRIES = 3;
     /** After a silence of half the time for which an event loop stays awake, the other end may be asleep. */
@@ -34,17 +34,11 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         GONE
     }
 
-    /** The link's context: its event loop, its data stream, and the exchange that authenticated the peer. */
-    record LinkContext(
-            TransportContext context,
-            AeronLinkEventLoop loop,
-            DataStream stream,
-            Optional<LinkAuthenticator.Dialled> exchange) {}
+    /** The link's context: its event loop and its data stream. */
+    record LinkContext(TransportContext context, AeronLinkEventLoop loop, DataStream stream) {}
 
-    private final ControlConnection control;
     private final LinkContext linkContext;
     private final AeronCounters counters;
-    private final Owner owner;
     private final FrameGatherer gatherer = new FrameGatherer();
     private final SendQueue queue = new SendQueue();
     private final BufferClaim claim = new BufferClaim();
@@ -58,23 +52,15 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     private long sentAtNanos;
     private boolean stalled;
     private boolean busy;
-    private boolean dirty;
     private int frames;
     private long bytes;
     private Runnable whenClosed = () -> {};
 
-    AeronOutboundLink(ControlConnection control, LinkContext linkContext, Owner owner) {
-        this.control = control;
+    AeronOutboundLink(DialledSocket dialled, LinkContext linkContext, Owner owner) {
+        super(dialled, owner);
         this.linkContext = linkContext;
-        this.owner = owner;
         this.counters = linkContext.context().counters();
         this.limitBytes = linkContext.context().settings().limits().queueBytes();
-        control.passTo(this);
-    }
-
-    @Override
-    public Optional<LinkAuthenticator.Dialled> exchange() {
-        return linkContext.exchange();
     }
 
     @Override
@@ -89,7 +75,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
             if (lacking.isPresent()) {
                 throw new AeronException(lacking.get());
             }
-            InetSocketAddress to = (InetSocketAddress) control.socket().getRemoteAddress();
+            InetSocketAddress to = (InetSocketAddress) connection.socket().getRemoteAddress();
             Endpoint endpoint = new Endpoint(
                     to.getAddress().getHostAddress(), linkContext.stream().port());
             int mtu = DatagramSize.bytesTo(to.getAddress(), settings.media());
@@ -216,13 +202,6 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     }
 
     @Override
-    public boolean markDirty() {
-        boolean first = !dirty;
-        dirty = true;
-        return first;
-    }
-
-    @Override
     public boolean isWritable() {
         return state == State.UP && queue.size() < limitBytes;
     }
@@ -230,7 +209,6 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     /** Sends as much as the log has room for. */
     @Override
     public void flush() {
-        dirty = false;
         stalled = false;
         while (queue.size() > 0 && !stalled) {
             int count = Math.min(payloadBytes, queue.size());
@@ -254,7 +232,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     void sendBell() {
         if (state == State.UP || state == State.LEAVING) {
             counters.bells.increment();
-            control.send(WireFormat.BELL);
+            connection.send(WireFormat.BELL);
         }
     }
 
@@ -276,7 +254,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
 
     @Override
     public void abort(String why) {
-        control.reset();
+        connection.reset();
         breakLink(why);
     }
 
@@ -320,7 +298,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         state = State.GONE;
         stalled = false;
         queue.clear();
-        control.close();
+        connection.close();
         ExclusivePublication open = publication;
         if (open != null) {
             open.revoke();
@@ -335,18 +313,13 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     }
 
     @Override
-    public void connected() {
-        throw new IllegalStateException("the control connection of a link connected twice");
-    }
-
-    @Override
     public void onData(ByteBuffer in) {
         while (in.hasRemaining() && state != State.GONE) {
             byte word = in.get();
             if (word == WireFormat.PROGRESS) {
                 owner.progressed(this);
             } else if (word == WireFormat.CONTROL_GOODBYE) {
-                control.send(WireFormat.GOODBYE_ACK);
+                connection.send(WireFormat.GOODBYE_ACK);
                 breakLink("the peer closed the link", true);
             } else if (word == WireFormat.GOODBYE_ACK && state == State.LEAVING) {
                 end();

@@ -1,15 +1,14 @@
 package org.consort.aeron;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.ServerSocketChannel;
 import java.util.Map;
-import java.util.TreeMap;
-import org.consort.links.ChannelRegistry;
 import org.consort.links.Endpoint;
-import org.consort.links.RateLimitedLog;
-import org.consort.links.Resolver;
-import org.consort.spi.transport.Channel;
+import org.consort.links.nio.SocketTransport;
+import org.consort.links.transport.ChannelContext;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
-import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,18 +16,16 @@ import org.slf4j.LoggerFactory;
  * The Aeron transport of this node: one port, one media driver, a few event loops, and the groups that are distributed
  * over them.
  */
-final class AeronTransport implements Transport {
+final class AeronTransport extends SocketTransport<AeronChannel, AeronLinkEventLoop> {
 
     static final String TYPE = "aeron";
 
     private static final Logger LOG = LoggerFactory.getLogger(AeronTransport.class);
 
-    private final ChannelRegistry<AeronChannel> channels;
     private final TransportContext context;
-    private final EventLoops loops;
-    private final TcpListener listener;
-    private final AeronChannel.Listening listening;
+    private final String bound;
     private final String address;
+    private final int dataPort;
 
     /**
      * Binds the port.
@@ -36,40 +33,50 @@ final class AeronTransport implements Transport {
      * @throws java.io.UncheckedIOException if it cannot; says which address, and what to do
      */
     AeronTransport(AeronSettings settings) {
-        this.channels = new ChannelRegistry<>(settings.links());
-        this.listener = new TcpListener(settings.links());
-        int port = listener.port();
-        String name = "consort-aeron-" + port;
-        AeronCounters counters = new AeronCounters();
-        Resolver resolver = new Resolver(name + "-names");
+        this(settings, TcpListener.bind(settings.links()), new AeronCounters());
+    }
+
+    private AeronTransport(AeronSettings settings, ServerSocketChannel server, AeronCounters counters) {
+        super(settings.links(), WireFormat.HANDSHAKE, counters, name(server), settings.loops());
+        int port = server.socket().getLocalPort();
+        this.bound = new Endpoint(settings.links().bind().host(), port).toString();
+        this.address = settings.links().address(port);
+        this.dataPort = Endpoint.parse(address).map(Endpoint::port).orElse(port);
+        EmbeddedDriver driver = startDriver(settings, server, counters);
+        ReceiveBuffers buffers = new ReceiveBuffers(settings.limits().receiveBufferBytes(), counters.receiveBuffers);
+        this.context =
+                new TransportContext(settings, driver, buffers, counters, channels(), resolver(), clientWarnings());
         try {
-            ReceiveBuffers buffers =
-                    new ReceiveBuffers(settings.limits().receiveBufferBytes(), counters.receiveBuffers);
-            EmbeddedDriver driver = new EmbeddedDriver(settings, port, counters);
-            this.context = new TransportContext(
-                    settings, driver, buffers, counters, channels, resolver, new RateLimitedLog(LOG));
-        } catch (RuntimeException | LinkageError e) {
-            resolver.close();
-            listener.close();
+            listen(new TcpListener(server, context));
+        } catch (UncheckedIOException e) {
+            driver.close();
             throw e;
         }
-        String bound = new Endpoint(settings.links().bind().host(), port).toString();
-        this.loops = new EventLoops(context, name, bound);
-        this.address = settings.links().address(port);
-        int dataPort = Endpoint.parse(address).map(Endpoint::port).orElse(port);
-        this.listening = new AeronChannel.Listening(address, dataPort);
-        listener.open(context, name + "-door");
         LOG.info(
                 "transport=aeron listening port={} address={} driver={} directory={}",
                 port,
                 address,
                 settings.media().mode(),
-                context.driver().directory());
+                driver.directory());
     }
 
-    @Override
-    public String type() {
-        return TYPE;
+    private static String name(ServerSocketChannel server) {
+        return "consort-aeron-" + server.socket().getLocalPort();
+    }
+
+    /** Releases the port if that fails. */
+    private static EmbeddedDriver startDriver(
+            AeronSettings settings, ServerSocketChannel server, AeronCounters counters) {
+        try {
+            return new EmbeddedDriver(settings, server.socket().getLocalPort(), counters);
+        } catch (RuntimeException | LinkageError e) {
+            try {
+                server.close();
+            } catch (IOException closing) {
+                e.addSuppressed(closing);
+            }
+            throw e;
+        }
     }
 
     @Override
@@ -78,27 +85,19 @@ final class AeronTransport implements Transport {
     }
 
     @Override
-    public boolean isExposed() {
-        return context.settings().links().isExposed();
+    protected AeronLinkEventLoop newLoop() {
+        return new AeronLinkEventLoop(context, bound);
     }
 
     @Override
-    public Channel open(ChannelRequest request, ChannelHandler handler) {
-        return channels.open(request, address, () -> {
-            AeronLinkEventLoop loop = loops.acquire();
-            AeronChannel channel = new AeronChannel(request, handler, context, loops, loop, listening);
-            channel.closeFuture().thenRun(() -> loops.release(loop));
-            return channel;
-        });
+    protected AeronChannel newChannel(
+            ChannelRequest request, ChannelHandler handler, AeronLinkEventLoop loop, ChannelContext shared) {
+        return new AeronChannel(request, handler, loop, shared, context, dataPort);
     }
 
     @Override
-    public Map<String, String> statistics() {
-        Map<String, String> all = new TreeMap<>(context.counters().read());
-        all.put("address", address);
-        all.put("groups", String.valueOf(channels.count()));
-        context.driver().addStatistics(all);
-        return all;
+    protected void addStatistics(Map<String, String> into) {
+        context.driver().addStatistics(into);
     }
 
     /** The media driver, for tests. */
@@ -106,21 +105,9 @@ final class AeronTransport implements Transport {
         return context.driver();
     }
 
+    /** Only now: a thread that still polled would read memory that is no longer mapped. */
     @Override
-    public void close() {
-        if (loops.inEventLoop() || listener.isCurrent()) {
-            throw new IllegalStateException(
-                    "a transport cannot be closed from one of its own threads: close it from another thread");
-        }
-        if (!channels.close()) {
-            return;
-        }
-        channels.goodbye(address);
-        listener.close();
-        context.resolver().close();
-        channels.stop();
-        loops.close();
+    protected void onClosed() {
         context.driver().close();
-        LOG.info("transport=aeron closed address={}", address);
     }
 }

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 public abstract class GroupChannel implements Channel, InboundLink.Owner {
 
     private final ChannelRequest request;
-    private final ChannelContext context;
+    private final Resources context;
     private final EventLoopThread thread;
     private final GuardedHandler guardedHandler;
     private final LinkPeer.Shared shared;
     private final CrashReportQueue reports;
     private final Map<MemberId, LinkPeer> peers = new HashMap<>();
-    private final List<OutboundLink> dirty = new ArrayList<>();
+    private final List<LinkPeer> dirty = new ArrayList<>();
     private final List<DialAttempt> greetings = new ArrayList<>();
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
     private boolean closed;
@@ -40,12 +40,18 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
      *
      * @param loop the event loop on which its links run
      * @param channels the channels of the transport, notified when this one closes
+     * @param retireLoop gives up the loop because it hangs: no later channel gets it, and closing the transport does
+     *     not wait for it. Runs on another thread
      */
-    public record ChannelContext(
-            LinkEventLoop loop, LinkSettings settings, TransportCounters counters, ChannelRegistry<?> channels) {}
+    public record Resources(
+            LinkEventLoop loop,
+            LinkSettings settings,
+            TransportCounters counters,
+            ChannelRegistry<?> channels,
+            Runnable retireLoop) {}
 
     /** Creates a channel that is not started. */
-    protected GroupChannel(ChannelRequest request, ChannelHandler handler, ChannelContext context) {
+    protected GroupChannel(ChannelRequest request, ChannelHandler handler, Resources context) {
         this.request = request;
         this.context = context;
         this.thread = new EventLoopThread(context.loop(), new Work());
@@ -90,16 +96,31 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     protected abstract DialAttempt dial(String to, Optional<MemberId> expected, DialAttempt.Outcome outcome);
 
     /**
-     * Frames a crash report as the first message of a connection, and signs it if the transport has certificates.
-     * Callable from any thread.
+     * Frames a crash report as the first message of a connection, and signs it if the transport has certificates. Empty
+     * if the transport does not listen on a TCP port. Callable from any thread.
      */
-    protected abstract byte[] frameReport(CrashReport report);
+    protected Optional<byte[]> frameReport(CrashReport report) {
+        return Optional.empty();
+    }
 
     /**
-     * No later channel may get this channel's event loop, and closing the transport must not wait for it. Runs on
-     * another thread.
+     * Why the channel can't take another link from a member; empty if it can.
+     *
+     * @param inboundLinks how many such links it has, including those that are not up yet
      */
-    protected abstract void retireLoop();
+    protected final Optional<Rejection> refusal(int inboundLinks) {
+        if (closed) {
+            return Optional.of(Rejection.late());
+        } else if (inboundLinks < LinkSettings.LINKS_LIMIT) {
+            return Optional.empty();
+        }
+        context.counters().overLimit.increment();
+        return Optional.of(Rejection.tooManyLinks(request.self()));
+    }
+
+    final void retireLoop() {
+        context.retireLoop().run();
+    }
 
     /** Runs first on the channel's thread, right before the handler's first call. */
     protected void onOpening() {}
@@ -128,7 +149,13 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         return gone;
     }
 
-    final LinkEventLoop loop() {
+    /** The transport's counters. Callable from any thread. */
+    public final TransportCounters counters() {
+        return context.counters();
+    }
+
+    /** The event loop on which its links run. Callable from any thread. */
+    public LinkEventLoop loop() {
         return context.loop();
     }
 
@@ -145,11 +172,6 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     /** Must be called after any work for the group: its burst ends with the loop's iteration. */
     protected final void scheduleBurstEnd() {
         thread.scheduleBurstEnd();
-    }
-
-    /** True once the channel is closing: no new link may start. */
-    protected final boolean isClosed() {
-        return closed;
     }
 
     @Override
@@ -263,8 +285,8 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
             return Offer.UNREACHABLE;
         }
         Offer offer = link.offer(frame);
-        if (offer == Offer.ACCEPTED && link.markDirty()) {
-            dirty.add(link);
+        if (offer == Offer.ACCEPTED && peer.markDirty()) {
+            dirty.add(peer);
             peer.sent();
             scheduleBurstEnd();
         }
@@ -293,7 +315,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
             throw new IllegalArgumentException(
                     "a crash report of " + content.length + " bytes; at most " + reportLimitBytes());
         }
-        return Optional.of(frameReport(new CrashReport(request.group(), request.self(), content)));
+        return frameReport(new CrashReport(request.group(), request.self(), content));
     }
 
     /** With a guard, the content includes a proof. */

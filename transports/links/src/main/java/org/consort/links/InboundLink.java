@@ -39,9 +39,9 @@ public interface InboundLink {
 
     /**
      * Receives further data into memory that no delivered frame still holds. Must not be called within
-     * {@link Owner#frame}.
+     * {@link Owner#frame}. The default suits a link that gives each frame a slab of its own.
      */
-    void releaseSlabs();
+    default void releaseSlabs() {}
 
     /**
      * Asks the peer to stop sending, and ignores what still arrives. The link breaks when the peer has acknowledged.

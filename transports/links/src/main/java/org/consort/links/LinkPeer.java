@@ -37,6 +37,7 @@ final class LinkPeer implements Reconnector.Owner {
 
     private boolean wasConnected;
     private boolean goodbye;
+    private boolean dirty;
     private long readsWhenSuperseded = -1;
 
     /** The state that all peers of one group share. */
@@ -82,6 +83,21 @@ final class LinkPeer implements Reconnector.Owner {
         }
     }
 
+    /** Marks the link to the member for {@link #flush}. Returns false if it was marked already. */
+    boolean markDirty() {
+        boolean first = !dirty;
+        dirty = true;
+        return first;
+    }
+
+    /** Sends what was offered, unless the link has broken since. */
+    void flush() {
+        dirty = false;
+        if (outbound != null) {
+            outbound.flush();
+        }
+    }
+
     /** Frames were offered to the link to the member. */
     void sent() {
         if (reconnector != null) {
@@ -116,6 +132,7 @@ final class LinkPeer implements Reconnector.Owner {
         lastRefusal = null;
         reasons.clear();
         outbound = link;
+        dirty = false;
         link.exchange().ifPresent(exchange -> exchange.established(id));
         handler.linkUp(id);
         shared.thread().scheduleBurstEnd();

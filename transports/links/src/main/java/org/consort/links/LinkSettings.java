@@ -25,6 +25,8 @@ public record LinkSettings(
     /** The maximum number of links into one group. */
     public static final int LINKS_LIMIT = 1024;
 
+    private static final int LOCAL_HANDSHAKE_MILLIS = 2000;
+
     private static final List<String> KNOWN =
             List.of("bind", "port", "advertised", "handshake.ms", "goodbye.ms", "crash.evidence");
 
@@ -50,6 +52,19 @@ public record LinkSettings(
                 (int) settings.number("handshake.ms", handshakeMillis, 10, 60_000),
                 (int) settings.number("goodbye.ms", 500, 0, 60_000),
                 settings.flag("crash.evidence", true));
+    }
+
+    /**
+     * Reads the settings of a transport that has no IP address, and that no other machine can reach. {@link #bind} has
+     * no meaning then.
+     *
+     * @param own the names of the settings that only this transport has
+     * @throws IllegalArgumentException for an unknown or invalid setting; says what to do
+     */
+    public static LinkSettings local(String transport, Settings settings, String... own) {
+        List<String> known = new ArrayList<>(with(List.of(own)));
+        known.removeAll(List.of("bind", "port", "advertised"));
+        return read(transport, settings.allow(known), 0, LOCAL_HANDSHAKE_MILLIS);
     }
 
     private static Endpoint bind(String transport, Settings settings, int documented) {

@@ -41,14 +41,14 @@ public interface OutboundLink {
     /** True if an offer would be accepted. */
     boolean isWritable();
 
-    /** Marks the link for {@link #flush}. Returns false if it was marked already. */
-    boolean markDirty();
-
     /** Sends everything that was offered. */
     void flush();
 
-    /** Sends everything, and runs the task when no slab is held any more. */
-    void whenDrained(Runnable done);
+    /** Sends everything, and runs the task when no slab is held any more. The default suits a link that copies. */
+    default void whenDrained(Runnable done) {
+        flush();
+        done.run();
+    }
 
     /**
      * Sends what is queued, then goodbye. The link breaks when the peer has acknowledged. The owner is not notified.
@@ -62,7 +62,9 @@ public interface OutboundLink {
      * Like {@link #breakLink}, but resets the connection: an orderly close would wait behind the data that is stuck in
      * it.
      */
-    void abort(String why);
+    default void abort(String why) {
+        breakLink(why);
+    }
 
     /** Breaks the link without notifying the owner. Offered frames that have not been sent yet are lost. */
     void drop();

@@ -32,6 +32,18 @@ public class TransportCounters {
     /** Creates counters that are all 0. */
     public TransportCounters() {}
 
+    /** Counts a frame of this length that was received. */
+    public final void received(int bytes) {
+        framesIn.increment();
+        bytesIn.add(bytes);
+    }
+
+    /** Counts a frame of this length that was sent. */
+    public final void sent(int bytes) {
+        framesOut.increment();
+        bytesOut.add(bytes);
+    }
+
     /** All counters, by the names of the statistics. */
     public final Map<String, String> read() {
         Map<String, String> all = new TreeMap<>();

@@ -158,7 +158,8 @@ public final class TransportService implements AutoCloseable {
             return Optional.empty();
         }
         if (given.isEmpty() && (previous.isPresent() || configuration.isFileEmpty())) {
-            throw new IllegalArgumentException("it is empty, and may be half written: set at least 'port'");
+            throw new IllegalArgumentException(
+                    "it is empty, and may be half written: set at least its address, such as 'port'");
         }
         validate(next);
         if (failure.isEmpty() && previous.filter(next::maySharePortWith).isPresent()) {

@@ -3,52 +3,35 @@ package org.consort.tcp;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Optional;
-import org.consort.MemberId;
 import org.consort.links.CrashReport;
 import org.consort.links.DialAttempt;
-import org.consort.links.GroupChannel;
-import org.consort.links.LinkSettings;
 import org.consort.links.Rejection;
 import org.consort.links.handshake.CrashReportCodec;
 import org.consort.links.handshake.HandshakeRequest;
 import org.consort.links.handshake.HandshakeResponse;
 import org.consort.links.handshake.OutboundHandshake;
+import org.consort.links.transport.ChannelContext;
+import org.consort.links.transport.LinkChannel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 
 /** The channel of one group, on one event loop. */
-final class TcpChannel extends GroupChannel {
+final class TcpChannel extends LinkChannel {
 
     private final TransportContext context;
-    private final EventLoops loops;
     private final EventLoop events;
-    private final String address;
     private int inboundLinks;
 
-    /**
-     * Creates a channel that is not started.
-     *
-     * @param address the address that other nodes dial
-     */
+    /** Creates a channel that is not started. */
     TcpChannel(
             ChannelRequest request,
             ChannelHandler handler,
-            TransportContext context,
-            EventLoops loops,
             EventLoop events,
-            String address) {
-        super(
-                request,
-                handler,
-                new ChannelContext(
-                        new NettyLinkEventLoop(events),
-                        context.settings().links(),
-                        context.counters(),
-                        context.channels()));
+            ChannelContext shared,
+            TransportContext context) {
+        super(request, handler, shared);
         this.context = context;
-        this.loops = loops;
         this.events = events;
-        this.address = address;
     }
 
     /** The event loop on which its links run. Callable from any thread. */
@@ -57,28 +40,17 @@ final class TcpChannel extends GroupChannel {
     }
 
     @Override
-    protected DialAttempt dial(String to, Optional<MemberId> expected, DialAttempt.Outcome outcome) {
-        HandshakeRequest request =
-                new HandshakeRequest(request().group(), request().self(), address, expected, List.of());
-        return new TcpOutboundHandshake(
-                context,
-                events,
-                new OutboundHandshake.Target(to, request, request().authenticator()),
-                outcome);
+    protected DialAttempt dial(OutboundHandshake.Target target, DialAttempt.Outcome outcome) {
+        return new TcpOutboundHandshake(context, events, target, outcome);
     }
 
     @Override
-    protected byte[] frameReport(CrashReport report) {
+    protected Optional<byte[]> frameReport(CrashReport report) {
         byte[] plain = CrashReportCodec.encode(report);
-        return context.framing()
-                .request(context.tls()
-                        .map(tls -> SignedCrashReport.sign(tls.identity(), plain))
-                        .orElse(plain));
-    }
-
-    @Override
-    protected void retireLoop() {
-        loops.replace(events);
+        byte[] body = context.tls()
+                .map(tls -> SignedCrashReport.sign(tls.identity(), plain))
+                .orElse(plain);
+        return Optional.of(context.framing().request(body));
     }
 
     /**
@@ -86,13 +58,9 @@ final class TcpChannel extends GroupChannel {
      * now.
      */
     void admit(AcceptedConnection accepted, HandshakeRequest request) {
-        if (isClosed()) {
-            accepted.refuse(Rejection.late());
-            return;
-        }
-        if (inboundLinks >= LinkSettings.LINKS_LIMIT) {
-            context.counters().overLimit.increment();
-            accepted.refuse(Rejection.tooManyLinks(request().self()));
+        Optional<Rejection> refusal = refusal(inboundLinks);
+        if (refusal.isPresent()) {
+            accepted.refuse(refusal.get());
             return;
         }
         if (!accepted.channel().isActive()) {

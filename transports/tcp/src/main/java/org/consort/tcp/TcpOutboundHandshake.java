@@ -12,7 +12,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
@@ -48,7 +48,7 @@ final class TcpOutboundHandshake extends OutboundHandshake {
     }
 
     @Override
-    protected void connect(InetSocketAddress to) {
+    protected void connect(SocketAddress to) {
         Bootstrap bootstrap = new Bootstrap();
         transportContext.settings().io().timeouts(false).forEach(bootstrap::option);
         ChannelFuture connecting = bootstrap

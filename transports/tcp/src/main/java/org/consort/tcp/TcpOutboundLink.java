@@ -34,7 +34,6 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     private String why = "closed by the peer";
     private boolean leaving;
     private boolean busy;
-    private boolean dirty;
     private boolean gone;
     private int unflushedFrames;
     private int unflushedBytes;
@@ -102,20 +101,12 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     }
 
     @Override
-    public boolean markDirty() {
-        boolean first = !dirty;
-        dirty = true;
-        return first;
-    }
-
-    @Override
     public boolean isWritable() {
         return !leaving && channel.isWritable() && channel.isActive();
     }
 
     @Override
     public void flush() {
-        dirty = false;
         if (gone) {
             return;
         }

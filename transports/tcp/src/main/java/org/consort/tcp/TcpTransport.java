@@ -2,26 +2,29 @@ package org.consort.tcp;
 
 import io.netty.buffer.PoolArenaMetric;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.consort.links.ChannelRegistry;
-import org.consort.links.RateLimitedLog;
-import org.consort.links.Resolver;
+import org.consort.links.LoopThreads;
 import org.consort.links.TransportCounters;
+import org.consort.links.transport.ChannelContext;
+import org.consort.links.transport.LinkTransport;
+import org.consort.spi.ThreadRole;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
-import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The TCP transport of this node: one port, a few event loops, and the groups that are distributed over them. */
-final class TcpTransport implements Transport {
+final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> {
 
     static final String TYPE = "tcp";
 
@@ -29,10 +32,10 @@ final class TcpTransport implements Transport {
     private static final int RENEWAL_SECONDS = 10;
 
     private final TcpSettings settings;
-    private final ChannelRegistry<TcpChannel> channels;
     private final PooledByteBufAllocator memory;
     private final TransportContext context;
-    private final EventLoops loops;
+    private final List<Thread> listeningThreads = new CopyOnWriteArrayList<>();
+    private final NettyLinkEventLoop listening;
     private final TcpListener listener;
     private final String address;
 
@@ -42,25 +45,23 @@ final class TcpTransport implements Transport {
      * @throws java.io.UncheckedIOException if it cannot; says which address, and what to do
      */
     TcpTransport(TcpSettings settings) {
+        super(settings.links(), WireFormat.HANDSHAKE, new TransportCounters(), name(settings), settings.loops());
         this.settings = settings;
-        this.channels = new ChannelRegistry<>(settings.links());
         Optional<Tls> tls = settings.tls().map(Tls::new);
         this.memory = TransportAllocator.pool(settings.loops(), tls.isPresent());
-        String name = "consort-tcp-" + settings.links().bind().port();
-        Resolver resolver = new Resolver(name + "-names");
-        this.context = new TransportContext(
-                settings, memory, new TransportCounters(), channels, resolver, new RateLimitedLog(LOG), tls);
-        this.loops = new EventLoops(settings, name);
+        this.context =
+                new TransportContext(settings, memory, counters(), channels(), resolver(), clientWarnings(), tls);
+        this.listening = startLoop(name(settings) + "-listen", listeningThreads::add);
         try {
-            this.listener = new TcpListener(context, loops.listening());
+            this.listener = new TcpListener(context, listening.events());
         } catch (RuntimeException e) {
-            loops.close();
-            resolver.close();
+            stopListeningLoop();
             throw e;
         }
 
         this.address = settings.links().address(listener.port());
-        tls.ifPresent(files -> loops.listening()
+        tls.ifPresent(files -> listening
+                .events()
                 .scheduleWithFixedDelay(files::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS));
         LOG.info(
                 "transport=tcp listening port={} address={} io={} tls={}",
@@ -70,9 +71,8 @@ final class TcpTransport implements Transport {
                 tls.isPresent());
     }
 
-    @Override
-    public String type() {
-        return TYPE;
+    private static String name(TcpSettings settings) {
+        return "consort-tcp-" + settings.links().bind().port();
     }
 
     @Override
@@ -93,23 +93,40 @@ final class TcpTransport implements Transport {
     @Override
     public Channel open(ChannelRequest request, ChannelHandler handler) {
         context.tls().ifPresent(tls -> tls.requireName(request.self()));
-        return channels.open(request, address, () -> {
-            EventLoop loop = loops.acquire();
-            TcpChannel channel = new TcpChannel(request, handler, context, loops, loop, address);
-            channel.closeFuture().thenRun(() -> loops.release(loop));
-            return channel;
-        });
+        return super.open(request, handler);
+    }
+
+    /**
+     * A single loop, and not one of Netty's groups of loops: such a group ends through Netty's global executor, whose
+     * thread would outlive the transport by a second. The thread starts when the loop is first used.
+     */
+    @Override
+    protected NettyLinkEventLoop startLoop(String name, Consumer<Thread> started) {
+        ThreadFactory threads = task -> {
+            Thread thread = new FastThreadLocalThread(() -> ThreadRole.EVENT_LOOP.run(task), name);
+            thread.setDaemon(true);
+            started.accept(thread);
+            return thread;
+        };
+        return new NettyLinkEventLoop(settings.io().newLoop(threads));
     }
 
     @Override
-    public Map<String, String> statistics() {
-        Map<String, String> all = new TreeMap<>(context.counters().read());
-        context.tls().ifPresent(tls -> all.putAll(tls.statistics()));
-        all.put("address", address);
-        all.put("io", settings.io().name().toLowerCase(Locale.ROOT));
-        all.put("groups", String.valueOf(channels.count()));
-        all.put("memory.direct.bytes", String.valueOf(memory.metric().usedDirectMemory()));
-        return all;
+    protected void stopLoop(NettyLinkEventLoop loop) {
+        loop.events().shutdownGracefully(0, LoopThreads.END_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    protected TcpChannel newChannel(
+            ChannelRequest request, ChannelHandler handler, NettyLinkEventLoop loop, ChannelContext shared) {
+        return new TcpChannel(request, handler, loop.events(), shared, context);
+    }
+
+    @Override
+    protected void addStatistics(Map<String, String> into) {
+        context.tls().ifPresent(tls -> into.putAll(tls.statistics()));
+        into.put("io", settings.io().name().toLowerCase(Locale.ROOT));
+        into.put("memory.direct.bytes", String.valueOf(memory.metric().usedDirectMemory()));
     }
 
     /** The number of buffers that were taken from the pool and not released. */
@@ -120,19 +137,18 @@ final class TcpTransport implements Transport {
     }
 
     @Override
-    public void close() {
-        if (loops.inEventLoop()) {
-            throw new IllegalStateException(
-                    "a transport cannot be closed from one of its own threads: close it from another thread");
-        }
-        if (!channels.close()) {
-            return;
-        }
-        channels.goodbye(address);
+    protected void closeListener() {
         listener.close();
-        context.resolver().close();
-        channels.stop();
-        loops.close();
-        LOG.info("transport=tcp closed address={}", address);
+    }
+
+    @Override
+    protected void onClosed() {
+        stopListeningLoop();
+    }
+
+    private void stopListeningLoop() {
+        stopLoop(listening);
+        // Not the loop's termination future: it completes a moment before the thread ends.
+        LoopThreads.join(listeningThreads);
     }
 }

@@ -3,7 +3,9 @@ package org.consort.testkit.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.net.Socket;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,12 @@ public interface GreetingContract extends UsesTestBed {
 
     /** More than a transport should keep before their handshake is complete. */
     int SILENT_CONNECTIONS = 600;
+
+    /** Where a transport with this address listens. Override it if the addresses are not {@code host:port}. */
+    default SocketAddress socketAddress(String address) {
+        int colon = address.lastIndexOf(':');
+        return new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+    }
 
     @Test
     default void an_address_tells_who_is_there_without_a_link() {
@@ -63,16 +71,15 @@ public interface GreetingContract extends UsesTestBed {
     default void connections_that_send_nothing_keep_no_member_out() throws IOException {
         TestMember a = bed().member("a");
         TestMember b = bed().member(bed().transport(Map.of("handshake.ms", "60000")), "g", new MemberId("b", 1));
-        String[] address = b.address().split(":");
-        List<Socket> silent = new ArrayList<>();
+        List<SocketChannel> silent = new ArrayList<>();
         try {
             for (int i = 0; i < SILENT_CONNECTIONS; i++) {
-                silent.add(new Socket(address[0], Integer.parseInt(address[1])));
+                silent.add(SocketChannel.open(socketAddress(b.address())));
             }
             a.link(b);
             assertEquals(0, a.count("refused"));
         } finally {
-            for (Socket each : silent) {
+            for (SocketChannel each : silent) {
                 each.close();
             }
         }

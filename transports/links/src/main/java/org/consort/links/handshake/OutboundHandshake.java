@@ -59,7 +59,7 @@ public abstract class OutboundHandshake implements DialAttempt {
     // ---- what the transport does
 
     /** Starts to connect. The transport calls {@link #established} and then {@link #sendRequest}, or {@link #fail}. */
-    protected abstract void connect(InetSocketAddress to);
+    protected abstract void connect(SocketAddress to);
 
     /** Sends a message. */
     protected abstract void send(byte[] message);
@@ -96,8 +96,16 @@ public abstract class OutboundHandshake implements DialAttempt {
         timer = loop.schedule(this::timedOut, TimeUnit.MILLISECONDS.toNanos(context.handshakeMillis()));
         if (known != null) {
             resolved(known);
-            return;
+        } else {
+            lookUp(address);
         }
+    }
+
+    /**
+     * Finds the socket address, and then calls {@link #connect} or {@link #fail}. Override it if the transport's
+     * addresses are not {@code host:port}.
+     */
+    protected void lookUp(String address) {
         Optional<Endpoint> endpoint = Endpoint.parse(address).filter(e -> e.port() > 0);
         if (endpoint.isEmpty()) {
             fail(

@@ -1,4 +1,4 @@
-package org.consort.aeron;
+package org.consort.links.nio;
 
 import java.util.PriorityQueue;
 import org.consort.links.LinkEventLoop;

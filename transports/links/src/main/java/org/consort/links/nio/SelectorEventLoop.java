@@ -1,0 +1,203 @@
+package org.consort.links.nio;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.consort.links.LinkEventLoop;
+import org.consort.links.handshake.HandshakeContext;
+import org.consort.spi.ThreadRole;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An event loop with a selector. Each iteration serves the {@link Connection}s that are ready, runs the submitted tasks
+ * and the timers, and then the tasks for its end. A transport that also has to poll overrides {@link #iterate}.
+ */
+public class SelectorEventLoop implements LinkEventLoop {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SelectorEventLoop.class);
+
+    /** The maximum number of tasks in a row before the links are served again. */
+    private static final int JOBS_PER_TURN = 256;
+
+    private static final long SLEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final HandshakeContext<?> context;
+    private final Selector selector;
+    private final Queue<Runnable> jobs = new ConcurrentLinkedQueue<>();
+    private final TimerQueue timers = new TimerQueue();
+    private final Consumer<SelectionKey> ready = key -> ((Connection) key.attachment()).ready(key);
+    private List<Runnable> endTasks = new ArrayList<>();
+    private List<Runnable> spareEndTasks = new ArrayList<>();
+    private volatile boolean stopping;
+    private volatile boolean asleep;
+    private volatile @Nullable Thread thread;
+
+    /**
+     * Creates a loop that is not started.
+     *
+     * @param context counts and logs the iterations that fail
+     * @throws UncheckedIOException if there is no selector to be had
+     */
+    public SelectorEventLoop(HandshakeContext<?> context) {
+        this.context = context;
+        try {
+            selector = Selector.open();
+        } catch (IOException e) {
+            throw new UncheckedIOException("the transport cannot open a selector", e);
+        }
+    }
+
+    /** Starts the loop on a new thread, and returns that thread. */
+    final Thread start(String name) {
+        Thread made = new Thread(() -> ThreadRole.EVENT_LOOP.run(this::run), name);
+        made.setDaemon(true);
+        thread = made;
+        made.start();
+        return made;
+    }
+
+    /** Ends the loop after the current iteration, and closes its connections. Callable from any thread. */
+    final void stop() {
+        stopping = true;
+        selector.wakeup();
+    }
+
+    final Selector selector() {
+        return selector;
+    }
+
+    @Override
+    public final boolean isCurrent() {
+        return Thread.currentThread() == thread;
+    }
+
+    /** Runs the job soon, in the order of the calls. Callable from any thread. Ignored once the loop has ended. */
+    @Override
+    public final void execute(Runnable job) {
+        jobs.add(job);
+        if (asleep) {
+            selector.wakeup();
+        }
+    }
+
+    @Override
+    public final ScheduledTask schedule(Runnable task, long inNanos) {
+        return timers.add(System.nanoTime() + Math.max(0, inNanos), task);
+    }
+
+    @Override
+    public final void atEnd(Runnable end) {
+        endTasks.add(end);
+    }
+
+    private void run() {
+        try {
+            while (!stopping) {
+                runOnce();
+            }
+        } finally {
+            end();
+        }
+    }
+
+    private void runOnce() {
+        try {
+            // An interrupt that a group left behind would close sockets.
+            Thread.interrupted();
+            iterate();
+        } catch (RuntimeException | IOException | Error e) {
+            context.counters().handlerErrors.increment();
+            context.clientWarnings().warn("an iteration of an event loop failed, the next one continues: " + e, e);
+            LOG.debug("an iteration failed", e);
+        }
+    }
+
+    private void end() {
+        onEnd();
+        try (selector) {
+            for (SelectionKey key : List.copyOf(selector.keys())) {
+                key.channel().close();
+            }
+        } catch (IOException e) {
+            LOG.debug("a selector did not close", e);
+        }
+    }
+
+    /** One iteration. If it throws an exception, that is logged, and the next iteration follows. */
+    protected void iterate() throws IOException {
+        long waitNanos = endTasks.isEmpty() ? untilTimerNanos(SLEEP_NANOS) : 0;
+        select(waitNanos <= 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(waitNanos - 1) + 1);
+        // The time before the jobs: an answer that comes while a job blocks must not count as a timeout.
+        long nowNanos = System.nanoTime();
+        runJobs();
+        runTimers(nowNanos);
+        runEndTasks();
+    }
+
+    /** The loop has ended. Runs on its thread. */
+    protected void onEnd() {}
+
+    /**
+     * Serves the connections that are ready, and returns their number.
+     *
+     * @param waitMillis how long to wait for one, unless a task is submitted; 0 not to wait
+     */
+    protected final int select(long waitMillis) throws IOException {
+        if (waitMillis <= 0) {
+            return selector.selectNow(ready);
+        }
+        asleep = true;
+        try {
+            return jobs.isEmpty() && !stopping ? selector.select(ready, waitMillis) : selector.selectNow(ready);
+        } finally {
+            asleep = false;
+        }
+    }
+
+    /** The time until the next timer is due, but no more than this limit. */
+    protected final long untilTimerNanos(long limitNanos) {
+        long nowNanos = System.nanoTime();
+        return timers.next(nowNanos, limitNanos) - nowNanos;
+    }
+
+    /** Runs some of the submitted tasks, and returns their number. */
+    protected final int runJobs() {
+        int ran = 0;
+        Runnable job = jobs.poll();
+        while (job != null) {
+            job.run();
+            ran++;
+            job = ran < JOBS_PER_TURN ? jobs.poll() : null;
+        }
+        return ran;
+    }
+
+    /** Runs the timers that are due at this time, and returns their number. */
+    protected final int runTimers(long nowNanos) {
+        int ran = 0;
+        while (timers.fire(nowNanos)) {
+            ran++;
+        }
+        return ran;
+    }
+
+    /** Runs the tasks for the end of this iteration. */
+    protected final void runEndTasks() {
+        List<Runnable> now = endTasks;
+        endTasks = spareEndTasks;
+        spareEndTasks = now;
+        for (int i = 0; i < now.size(); i++) {
+            now.get(i).run();
+        }
+        now.clear();
+    }
+}

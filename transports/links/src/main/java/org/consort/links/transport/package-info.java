@@ -1,0 +1,11 @@
+/**
+ * The base classes of a transport and of its channels. They join the rules for links in {@link org.consort.links} with
+ * the {@linkplain org.consort.links.handshake handshake}.
+ *
+ * <p>Read {@link org.consort.links.transport.LinkTransport} first. Classes that do not mention threads belong to the
+ * event loop of their group.
+ */
+@NullMarked
+package org.consort.links.transport;
+
+import org.jspecify.annotations.NullMarked;
