@@ -130,7 +130,7 @@ public interface Application {
             injector.inject(new Fault.Kill(name(), false, Fault.DiskFate.KEPT, restartMillis));
         }
 
-        /** Installs a model in this process, as a container would. A version that is installed already is preferred. */
+        /** Installs a model in this process, as a container would. It counts as the highest version. */
         public void install(ModelFactory model) {
             node.modules().install(model);
         }

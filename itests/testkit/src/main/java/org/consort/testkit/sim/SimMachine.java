@@ -159,7 +159,12 @@ public final class SimMachine {
      * missing after a restart. All other modules are then back in version 1.
      */
     public CompletableFuture<Void> uninstall(Module module, int version) {
-        return inContainer(running -> running.stop(module, version));
+        return inContainer(running -> {
+            if (module.part == Fault.Part.PROTOCOL && versions(module).equals(List.of(version))) {
+                missingProtocols.add(module);
+            }
+            return running.stop(module, version);
+        });
     }
 
     /** Whether the host has called the highest active version of a model or protocol. */
@@ -185,14 +190,12 @@ public final class SimMachine {
      */
     public CompletableFuture<Void> refresh(List<Fault.Part> first, long awayMillis, Supplier<GroupSettings> settings) {
         return inContainer(running -> {
-            Set<Module> missingBefore = Set.copyOf(missingProtocols);
             CompletableFuture<Void> removed = CompletableFuture.completedFuture(null);
             for (Fault.Part part : first) {
                 removed = removed.thenCompose(before -> running.stop(running.pick(part), 1));
             }
             return removed.thenCompose(all -> ConsortNode.suspend(running.group))
                     .thenCompose(left -> {
-                        missingProtocols.retainAll(missingBefore);
                         container = Optional.empty();
                         running.owner.channels().forEach(SimChannel::close);
                         running.owner.listen(false);
@@ -283,9 +286,6 @@ public final class SimMachine {
                 return after(0);
             }
             bundles.remove(bundle);
-            if (module.part == Fault.Part.PROTOCOL && bundles.versions(module).isEmpty()) {
-                missingProtocols.add(module);
-            }
             owner.setClosingTransport(bundles.versions(TRANSPORT).isEmpty());
             return ConsortNode.releaseModule(group, bundle.service).thenCompose(isInPlace -> {
                 requireInPlace(isInPlace, module);

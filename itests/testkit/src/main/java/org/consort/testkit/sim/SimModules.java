@@ -64,7 +64,7 @@ final class SimModules implements ModuleRegistry {
     }
 
     void install(ModelFactory model) {
-        models.add(model);
+        models.add(0, model);
         ConsortNode.reconcileModules(group.orElseThrow());
     }
 
