@@ -38,8 +38,14 @@ record DnsLookup(String servers, List<String> configuration, List<String> hosts)
         return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
     }
 
-    /** Returns the host's entries in the hosts file, or else its IPv4 addresses, or else its IPv6 addresses. */
+    /**
+     * Returns the host's entries in the hosts file, or else its IPv4 addresses, or else its IPv6 addresses. An IP
+     * address stands for itself.
+     */
     List<String> addressesOf(String host) throws IOException {
+        if (host.matches("\\d+(\\.\\d+){3}|\\[.+]")) {
+            return List.of(host.replaceAll("[\\[\\]]", ""));
+        }
         List<String> entries = hosts.stream()
                 .map(line -> List.of(line.replaceFirst("#.*", "").strip().split("\\s+", -1)))
                 .filter(words -> words.stream().skip(1).anyMatch(host::equalsIgnoreCase))

@@ -52,6 +52,14 @@ class DnsLookupTest {
                 new DnsLookup("dns://127.0.0.1:1", OF_A_POD, hosts).addressesOf("shop"));
     }
 
+    @Test
+    void an_ip_address_needs_no_name_server() throws Exception {
+        DnsLookup lookup = new DnsLookup("dns://127.0.0.1:1", OF_A_POD, List.of());
+
+        assertEquals(List.of("10.0.0.1"), lookup.addressesOf("10.0.0.1"));
+        assertEquals(List.of("fd00::4"), lookup.addressesOf("[fd00::4]"));
+    }
+
     /** Knows only shop.svc.local. See RFC 1035, section 4.1. */
     private void serve(DatagramSocket server) {
         try {
