@@ -68,7 +68,7 @@
 -reproducible: true
 Import-Package: !org.jspecify.*, org.osgi.service.metatype;resolution:=optional, *
 DynamicImport-Package: org.osgi.service.metatype;version="[1.4,2)"
-Provide-Capability: osgi.service;objectClass:List<String>="org.consort.Group,org.consort.Node";effective:=active
+Provide-Capability: osgi.service;objectClass:List<String>="org.consort.Group,org.consort.Node,org.consort.internal.osgi.OpenGroup";effective:=active
 ]]></bnd>
         </configuration>
       </plugin>
