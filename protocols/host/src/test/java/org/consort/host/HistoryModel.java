@@ -45,7 +45,15 @@ final class HistoryModel implements StateMachine {
 
         boolean supportsHandover;
         boolean closesStream;
-        boolean failsToRestore;
+
+        /** The method that throws, or empty. */
+        String failsIn = "";
+
+        void failIfIn(String method) {
+            if (failsIn.equals(method)) {
+                throw new NoSuchMethodError("planted");
+            }
+        }
 
         @Override
         public Object api() {
@@ -54,6 +62,7 @@ final class HistoryModel implements StateMachine {
 
         @Override
         public StateMachine machine(StateMachineContext context) {
+            failIfIn("machine");
             if (!machines.stream().allMatch(m -> m.stopped)) {
                 throw new AssertionError("a machine is made while another is not stopped");
             }
@@ -68,7 +77,7 @@ final class HistoryModel implements StateMachine {
 
     public static final class Factory implements ModelFactory {
         WireVersion wire = WireVersion.FIRST;
-        boolean failsToRestore;
+        String failsIn = "";
 
         @Override
         public WireVersion wire() {
@@ -89,7 +98,7 @@ final class HistoryModel implements StateMachine {
         public Model create(Settings settings, Group group) {
             settings.allow(List.of("limit.bytes"));
             NodeModel model = new NodeModel();
-            model.failsToRestore = failsToRestore;
+            model.failsIn = failsIn;
             return model;
         }
     }
@@ -199,6 +208,7 @@ final class HistoryModel implements StateMachine {
 
     @Override
     public void viewChanged(View view) {
+        node.failIfIn("viewChanged");
         decode("viewChanged");
         views.add(view);
         if (views.size() == 1) {
@@ -238,7 +248,7 @@ final class HistoryModel implements StateMachine {
 
     @Override
     public void restore(InputStream in) throws IOException {
-        if (node.failsToRestore) {
+        if (node.failsIn.equals("restore")) {
             throw new IOException("planted");
         }
         DataInputStream data = new DataInputStream(in);

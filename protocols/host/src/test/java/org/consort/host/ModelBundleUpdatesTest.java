@@ -17,6 +17,8 @@ import org.consort.Outcome;
 import org.consort.spi.Utf8;
 import org.consort.spi.model.ModelFactory;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A model's bundle is updated while its group runs. */
 class ModelBundleUpdatesTest {
@@ -206,12 +208,13 @@ class ModelBundleUpdatesTest {
         assertStateReturns();
     }
 
-    @Test
-    void a_version_that_fails_to_restore_the_state_can_be_rolled_back() {
+    @ParameterizedTest
+    @ValueSource(strings = {"machine", "restore", "viewChanged"})
+    void a_version_that_fails_before_it_serves_can_be_rolled_back(String method) {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "kept");
         HistoryModel.Factory faulty = new HistoryModel.Factory();
-        faulty.failsToRestore = true;
+        faulty.failsIn = method;
         cluster.groups.forEach((name, group) -> {
             assertTrue(take(name));
             cluster.modules.get(name).models.add(faulty);

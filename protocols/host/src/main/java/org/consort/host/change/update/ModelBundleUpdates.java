@@ -383,17 +383,22 @@ public final class ModelBundleUpdates {
         standIn.viewChanged(state.view());
         update.index = state.lastIndex();
         update.standIn = standIn;
-        state.machines()
-                .put(new StateMachineLookup.Model(
-                        update.slot.name(),
-                        update.slot.target(),
-                        standIn,
-                        ModelVersion.absent(update.slot.wireVersion())));
-        models.timers().clear(update.slot.number());
+        standIn(update);
         context.executors().transfer().execute(() -> {
             Optional<String> failure = write(snapshot, update);
             context.execute(() -> saved(update, failure));
         });
+    }
+
+    /** Gives the model's entries to the stand-in from now on. */
+    private void standIn(Update update) {
+        state.machines()
+                .put(new StateMachineLookup.Model(
+                        update.slot.name(),
+                        update.slot.target(),
+                        Objects.requireNonNull(update.standIn),
+                        ModelVersion.absent(update.slot.wireVersion())));
+        models.timers().clear(update.slot.number());
     }
 
     private static Optional<String> write(Snapshot snapshot, Update update) {
@@ -443,35 +448,50 @@ public final class ModelBundleUpdates {
         update.back = Optional.of(back);
         ModelContext next = models.newContext(slot.number(), slot.target());
         next.refuse(Optional.of(update.refusal()), false);
-        StateMachine machine = slot.model().orElseThrow().machine(next);
+        StateMachine machine;
+        try {
+            machine = slot.model().orElseThrow().machine(next);
+        } catch (RuntimeException | Error e) {
+            reject(update, e);
+            return;
+        }
         context.executors().transfer().execute(() -> {
-            Optional<String> failure = restore(machine, update);
-            context.execute(() -> {
-                if (failure.isPresent()) {
-                    // The saved state waits for a working version: it may be the group's last.
-                    machine.stop();
-                    next.close();
-                    slot.leave(update.refusal());
-                    back.complete(true);
-                    eject(update, failure.get());
-                } else {
-                    resume(update, machine);
-                }
-            });
+            Optional<Throwable> failure = restore(machine, update);
+            context.execute(
+                    () -> failure.ifPresentOrElse(e -> reject(update, machine, e), () -> resume(update, machine)));
         });
     }
 
-    private static Optional<String> restore(StateMachine machine, Update update) {
+    private static Optional<Throwable> restore(StateMachine machine, Update update) {
         try (InputStream in = new BufferedInputStream(update.state.open(), BUFFER_BYTES)) {
             machine.restore(in);
             return Optional.empty();
         } catch (IOException | RuntimeException | Error e) {
-            LOG.error(
-                    "CONSORT-H603 model={} its new version can't restore what the old one saved: install a working version",
-                    update.slot.name(),
-                    e);
-            return Optional.of("its new version can't restore what the old one saved: " + e);
+            return Optional.of(e);
         }
+    }
+
+    private void reject(Update update, StateMachine machine, Throwable failure) {
+        try {
+            machine.stop();
+        } catch (RuntimeException | Error e) {
+            logIgnored(context.name(), update.slot.name(), e);
+        }
+        reject(update, failure);
+    }
+
+    /** The new version has failed before it served. The saved state waits for another: it may be the group's last. */
+    private void reject(Update update, Throwable failure) {
+        LOG.error(
+                "CONSORT-H603 model={} its new version can't restore what the old one saved: install a working version",
+                update.slot.name(),
+                failure);
+        standIn(update);
+        context(update).refuse(Optional.of(update.refusal()), false);
+        context(update).close();
+        update.slot.leave(update.refusal());
+        update.back.ifPresent(back -> back.complete(true));
+        eject(update, "its new version can't restore what the old one saved: " + failure);
     }
 
     private void resume(Update update, StateMachine machine) {
@@ -488,7 +508,12 @@ public final class ModelBundleUpdates {
             return;
         }
         context(update).refuse(Optional.empty(), false);
-        standIn.replay(machine, update.slot.version());
+        try {
+            standIn.replay(machine, update.slot.version());
+        } catch (RuntimeException | Error e) {
+            reject(update, machine, e);
+            return;
+        }
         forget(update);
         update.slot.serve();
         LOG.info(
