@@ -48,8 +48,7 @@ class RefreshTest extends ContainerFixture {
         member.shell("consort:db put stock chairs twelve");
         for (String name : List.of("consort-tcp", "consort-ring", "consort-database")) {
             Bundle older = member.bundle(name);
-            Bundle newer = member.add(
-                    Jars.with(Jars.of(name), folder.resolve(name + ".jar"), Map.of("Bundle-Version", "0.9.1")));
+            Bundle newer = member.add(newVersionOf(name));
             if (name.equals("consort-tcp")) {
                 member.awaitOutput(STATUS, "is used by version 0.9.1");
             }
@@ -63,6 +62,24 @@ class RefreshTest extends ContainerFixture {
 
         member.awaitOutput("consort:db get stock chairs", "twelve");
         assertFalse(member.log().contains("rejoining"), member::log);
+    }
+
+    @Test
+    @Tag("full")
+    void a_sole_member_keeps_its_data_when_it_rejoins_with_a_lower_version() throws Exception {
+        homes = TestHome.make(folder, "a");
+        Files.writeString(
+                homes.get(0).folder().resolve("etc/org.consort.group-test.cfg"),
+                "\nreplace.limit.ms = 0\n",
+                StandardOpenOption.APPEND);
+        EmbeddedContainer member = embed(homes.get(0));
+        Bundle newer = member.add(newVersionOf("consort-database"));
+        member.awaitOutput("consort:db create stock", "stock");
+        member.awaitOutput("consort:db put stock chairs twelve", "REVISION");
+
+        newer.stop();
+
+        member.awaitOutput("consort:db get stock chairs", "twelve");
     }
 
     @Test
@@ -126,6 +143,10 @@ class RefreshTest extends ContainerFixture {
         restarted.awaitMembers(1);
         restarted.awaitOutput("consort:db create other", "other");
         assertFalse(restarted.shell("consort:db tables").contains("stock"));
+    }
+
+    private Path newVersionOf(String name) throws Exception {
+        return Jars.with(Jars.of(name), folder.resolve(name + ".jar"), Map.of("Bundle-Version", "0.9.1"));
     }
 
     private void start(String... names) throws Exception {

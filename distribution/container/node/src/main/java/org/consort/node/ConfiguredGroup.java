@@ -51,6 +51,9 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     private final ManagedConfiguration configuration;
     private Optional<GroupServices> services = Optional.empty();
 
+    /** True until the node has left, and has put its state where the next join finds it. Guarded by this object. */
+    private boolean isLeaving;
+
     private List<String> seeds = List.of();
 
     /** What the node has last joined with, and would join with again. Its stack is kept up to date. */
@@ -313,6 +316,9 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         GroupServices joined;
         // A module that comes or goes meanwhile has to find the group.
         synchronized (this) {
+            if (isLeaving) {
+                throw new PostponedException("this node to leave the group, in order to join it again");
+            }
             missingModule(settings, isOverdue).ifPresent(module -> {
                 throw new PostponedException(
                         with.differs()
@@ -466,11 +472,18 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         synchronized (this) {
             leaving = services;
             services = Optional.empty();
+            isLeaving |= leaving.isPresent();
         }
         leaving.ifPresent(joined -> {
-            LOG.info("group={} leaves {}", joined.group.name(), why);
-            joined.close();
-            leaveAndWait(joined.group, keepsState);
+            try {
+                LOG.info("group={} leaves {}", joined.group.name(), why);
+                joined.close();
+                leaveAndWait(joined.group, keepsState);
+            } finally {
+                synchronized (this) {
+                    isLeaving = false;
+                }
+            }
         });
     }
 
