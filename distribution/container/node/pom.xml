@@ -66,6 +66,8 @@
           <bnd combine.self="override"><![CDATA[
 -noextraheaders: true
 -reproducible: true
+# A second node in the same container would found the groups again, without their state.
+Bundle-SymbolicName: consort-node;singleton:=true
 Import-Package: !org.jspecify.*, org.osgi.service.metatype;resolution:=optional, *
 DynamicImport-Package: org.osgi.service.metatype;version="[1.4,2)"
 Provide-Capability: osgi.service;objectClass:List<String>="org.consort.Group,org.consort.Node,org.consort.internal.osgi.OpenGroup";effective:=active

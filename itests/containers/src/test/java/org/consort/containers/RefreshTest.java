@@ -1,6 +1,7 @@
 package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleException;
 
 /** A group in memory keeps its data when a bundle is refreshed at all its members at once. */
 class RefreshTest extends ContainerFixture {
@@ -78,6 +80,22 @@ class RefreshTest extends ContainerFixture {
         member.awaitOutput("consort:db put stock chairs twelve", "REVISION");
 
         newer.stop();
+
+        member.awaitOutput("consort:db get stock chairs", "twelve");
+    }
+
+    @Test
+    @Tag("full")
+    void a_second_version_of_the_node_starts_only_after_the_first_and_gets_its_data() throws Exception {
+        start("a");
+        EmbeddedContainer member = members.get(0);
+        member.shell("consort:db put stock chairs twelve");
+        Bundle older = member.bundle("consort-node");
+        Path newer = newVersionOf("consort-node");
+
+        assertThrows(BundleException.class, () -> member.add(newer));
+        older.uninstall();
+        member.bundle("consort-node").start();
 
         member.awaitOutput("consort:db get stock chairs", "twelve");
     }
