@@ -221,6 +221,9 @@ class ModelBundleUpdatesTest {
             ConsortNode.reconcileModules(group);
         });
         cluster.network.run(20_000);
+        // As after a change of any other bundle.
+        cluster.groups.values().forEach(ConsortNode::reconcileModules);
+        cluster.network.run(20_000);
         cluster.groups.keySet().forEach(name -> assertTrue(take(name)));
 
         assertStateReturns();

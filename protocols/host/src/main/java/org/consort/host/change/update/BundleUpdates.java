@@ -285,6 +285,9 @@ public final class BundleUpdates {
         if (slot.isEmpty() || !slot.get().isEnabled()) {
             return install(factory);
         }
+        if (slot.get().hasRejected(factory)) {
+            return inPlace();
+        }
         if (!slot.get().isCompatibleWith(factory)) {
             LOG.warn(
                     "CONSORT-H607 group={} model={} its new version has a different API type: this node leaves"

@@ -489,7 +489,7 @@ public final class ModelBundleUpdates {
         standIn(update);
         context(update).refuse(Optional.of(update.refusal()), false);
         context(update).close();
-        update.slot.leave(update.refusal());
+        update.slot.reject(update.refusal());
         update.back.ifPresent(back -> back.complete(true));
         eject(update, "its new version can't restore what the old one saved: " + failure);
     }

@@ -1,5 +1,6 @@
 package org.consort.host.kernel.models;
 
+import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +31,10 @@ public final class ModelSlot {
     private final Optional<ModelProxy> proxy;
     private Optional<ModelFactory> factory;
     private Optional<Model> model;
+
+    /** Weak, so that its bundle can be unloaded. */
+    private WeakReference<@Nullable ModelFactory> rejected = new WeakReference<>(null);
+
     private Object api;
     private final ConcurrentMap<String, Object> shared = new ConcurrentHashMap<>();
 
@@ -127,6 +132,17 @@ public final class ModelSlot {
         factory = Optional.empty();
         version = ModelVersion.absent(wireVersion());
         model = Optional.empty();
+    }
+
+    /** Like {@link #leave}, for a version that has failed. */
+    public synchronized void reject(Outcome.NotExecuted<?> refusal) {
+        rejected = new WeakReference<>(factory.orElse(null));
+        leave(refusal);
+    }
+
+    /** Whether this version has failed. It stays unused until its bundle is started again. */
+    public synchronized boolean hasRejected(ModelFactory installed) {
+        return rejected.get() == installed;
     }
 
     /**
