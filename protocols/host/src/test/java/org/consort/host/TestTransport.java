@@ -28,6 +28,9 @@ final class TestTransport implements Transport {
     /** How many frames this node has offered. */
     long frames;
 
+    /** How often this node has dialled its own address. */
+    int ownGreetings;
+
     private final TestNetwork network;
     private final String type;
     private final String address;
@@ -278,6 +281,7 @@ final class TestTransport implements Transport {
             network.afterLatency(() -> now(() -> {
                 TestTransport target = reachable(to);
                 if (to.equals(address)) {
+                    ownGreetings++;
                     handler.refused(to, ConnectFailure.SELF, "this node");
                 } else if (network.isCut(address, to) || network.isCut(to, address)) {
                     network.after(

@@ -72,6 +72,20 @@ class TransportMigrationTest {
     }
 
     @Test
+    void the_first_seed_does_not_keep_dialling_itself_after_a_move() {
+        cluster.startAll("a", "b", "c");
+        assertInstanceOf(Outcome.Done.class, change("b", OTHER));
+        awaitOver("other", "a", "b", "c");
+        int before = cluster.transport("a").ownGreetings;
+
+        cluster.network.run(2000);
+
+        // The probe for partitions dials every seed, but rarely.
+        int dials = cluster.transport("a").ownGreetings - before;
+        assertTrue(dials <= 1, dials + " dials");
+    }
+
+    @Test
     void nothing_is_lost_or_doubled_under_load_when_it_moves_there_and_back() {
         cluster.startAll("a", "b", "c");
         List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();

@@ -296,8 +296,13 @@ public final class GroupSearch {
                             .map(peers::find)
                             .filter(peer -> peer.skipsProbe(elapsed))
                             .isEmpty()
-                    && firstSeed().map(paths::greet).orElse(false);
+                    && firstSeed().filter(this::isElsewhere).map(paths::greet).orElse(false);
         }
+    }
+
+    /** The seeds are written for the transport on which this member joined, and the group may have moved since. */
+    private boolean isElsewhere(TransportAddress address) {
+        return !paths.own().contains(address.seenFrom(paths.main().transport));
     }
 
     /** Whether this member is dialling the first seed, for which it needs frequent ticks. */
