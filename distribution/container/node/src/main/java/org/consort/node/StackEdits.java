@@ -25,7 +25,7 @@ final class StackEdits {
     private static final Logger LOG = LoggerFactory.getLogger(StackEdits.class);
 
     /** A deployment edits all members at about the same time, so the first proposals can collide, or come too early. */
-    private static final int ATTEMPTS = 3;
+    private static final int ATTEMPTS = 4;
 
     private record Proposal(StackRecord edit, boolean isFromFile, MemberId by) {}
 
@@ -111,7 +111,10 @@ final class StackEdits {
             vote = Optional.empty();
             reason = failure.detail();
             refusals += failure instanceof Outcome.NotExecuted<?> not && not.reason() == Outcome.Reason.REFUSED ? 1 : 0;
-            throw new PostponedException("another attempt to change the stack to \"" + proposed() + "\": " + reason);
+            if (refusals < ATTEMPTS) {
+                throw new PostponedException(
+                        "another attempt to change the stack to \"" + proposed() + "\": " + reason);
+            }
         }
         Proposal wanted = new Proposal(new StackRecord(next, merge(next)), isFromFile, group.self());
         refusals = last.equals(Optional.of(wanted)) ? refusals : 0;

@@ -181,12 +181,16 @@ class StackEditsTest {
     void a_refused_edit_is_reported_until_it_is_undone() {
         for (int attempt = 0; attempt < 3; attempt++) {
             assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
-            vote.completeExceptionally(new NotExecutedException(Outcome.Reason.REFUSED, "b lacks it"));
+            vote.completeExceptionally(new NotExecutedException(Outcome.Reason.REFUSED, "c lacks it"));
             assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
         }
+        // The attempt that was announced is made, and the last refusal is reported at once.
+        assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
+        vote.completeExceptionally(new NotExecutedException(Outcome.Reason.REFUSED, "b lacks it"));
+        assertTrue(reconcile("protocol=quorum").orElseThrow().contains("b lacks it"));
         assertTrue(reconcile("protocol=quorum").orElseThrow().contains("b lacks it"));
         assertEquals(Optional.empty(), reconcile());
-        assertEquals(3, proposed.size());
+        assertEquals(4, proposed.size());
     }
 
     @Test
