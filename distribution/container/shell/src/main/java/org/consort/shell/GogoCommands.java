@@ -132,7 +132,7 @@ public final class GogoCommands {
                 .await(line.startupWait(0), System::nanoTime, out);
         health.print(out, line.has("--json"), problems.notices());
         if (!health.isGood()) {
-            throw new CommandException(CommandException.ERROR, "");
+            throw CommandException.reported(CommandException.ERROR, "the node is not healthy");
         }
     }
 

@@ -15,22 +15,32 @@ public final class CommandException extends RuntimeException {
 
     private final int code;
     private final String confirmation;
+    private final boolean isReported;
 
-    private CommandException(int code, String message, String confirmation) {
+    private CommandException(int code, String message, String confirmation, boolean isReported) {
         super(message);
+        this.isReported = isReported;
         this.code = code;
         this.confirmation = confirmation;
     }
 
     /** Creates an exception with this exit code. */
     public CommandException(int code, String message) {
-        this(code, message, "");
+        this(code, message, "", false);
+    }
+
+    /** The command has printed what is wrong. The summary is for other shells, which print every exception. */
+    public static CommandException reported(int code, String summary) {
+        return new CommandException(code, summary, "", true);
     }
 
     /** The command would lose data, and the user has not confirmed that by an option. */
     static CommandException unconfirmed(String option, String loss) {
         return new CommandException(
-                FAILED, loss + ". Nothing was changed: repeat the command with " + option + " to confirm", option);
+                FAILED,
+                loss + ". Nothing was changed: repeat the command with " + option + " to confirm",
+                option,
+                false);
     }
 
     /** The option that would confirm the command; empty if there is none. */
@@ -40,7 +50,7 @@ public final class CommandException extends RuntimeException {
 
     /** Prints the message, and returns the exit code. */
     public int report(PrintStream errors) {
-        if (!"".equals(getMessage())) {
+        if (!isReported && !"".equals(getMessage())) {
             errors.println("consort: " + getMessage());
         }
         return code;
