@@ -168,7 +168,8 @@ export function event(of, when = "") {
       const left = gone.slice(0, LEFT_LISTED).map(([name, why]) => (why === "left" ? `${name} left gracefully${when}` : `${name} left${when}: ${reason(why)}`));
       const joined = of.joined.length > 0 ? [`${list(of.joined)} joined${when}`] : [];
       const more = gone.length > LEFT_LISTED ? [`${gone.length - LEFT_LISTED} more left`] : [];
-      return [...left, ...more, ...joined].join("; ") || `This node found ${list(of.members)}`;
+      const first = of.members.length === 1 ? "This node was the only member" : `This node found ${list(of.members)}`;
+      return [...left, ...more, ...joined].join("; ") || first;
     }
     case "stack":
       return `The group switched to ${stack(of.stack)}${when}`;
