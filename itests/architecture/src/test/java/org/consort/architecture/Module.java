@@ -35,6 +35,8 @@ record Module(String path, Path folder) {
     static final String TESTKIT = "itests/testkit";
     static final String COMMANDS = "distribution/management/commands";
 
+    private static final String MANIFEST = "target/classes/META-INF/MANIFEST.MF";
+
     private static final String MONITORING = "distribution/management/monitoring";
 
     private static final String INTEGRATIONS = "distribution/integrations/";
@@ -129,9 +131,13 @@ record Module(String path, Path folder) {
                 .replace(File.separatorChar, '.');
     }
 
+    boolean hasManifest() {
+        return Files.exists(folder.resolve(MANIFEST));
+    }
+
     /** The manifest that bnd computed. */
     Manifest manifest() {
-        try (InputStream in = Files.newInputStream(folder.resolve("target/classes/META-INF/MANIFEST.MF"))) {
+        try (InputStream in = Files.newInputStream(folder.resolve(MANIFEST))) {
             return new Manifest(in);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

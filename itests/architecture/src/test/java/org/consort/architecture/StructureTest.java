@@ -187,10 +187,30 @@ class StructureTest {
         assertEquals(Set.of(), imported, "a part that bundles take along needs -conditionalpackage");
     }
 
+    /** Felix ignores these headers, but Karaf refuses to install a bundle whose service no bundle declares. */
+    @Test
+    void every_consort_service_that_a_bundle_requires_is_declared_by_a_bundle() {
+        Set<String> required = new TreeSet<>();
+        Set<String> provided = new TreeSet<>();
+        for (Module module : Repository.modules(Module::hasManifest)) {
+            Attributes headers = module.manifest().getMainAttributes();
+            required.addAll(ourNames(headers.getValue("Require-Capability")));
+            provided.addAll(ourNames(headers.getValue("Provide-Capability")));
+        }
+
+        assertTrue(required.contains("org.consort.Group"), "required: " + required);
+        required.removeAll(provided);
+        assertEquals(Set.of(), required);
+    }
+
     /** Consort's packages in such a header. Skips quoted text, which contains versions and used packages. */
     private static Set<String> packages(Module module, String header) {
         String value = module.manifest().getMainAttributes().getValue(header);
-        Matcher name = OURS.matcher(value == null ? "" : value.replaceAll("\"[^\"]*\"", ""));
+        return ourNames(value == null ? "" : value.replaceAll("\"[^\"]*\"", ""));
+    }
+
+    private static Set<String> ourNames(String header) {
+        Matcher name = OURS.matcher(header == null ? "" : header);
         Set<String> found = new TreeSet<>();
         while (name.find()) {
             found.add(name.group());
