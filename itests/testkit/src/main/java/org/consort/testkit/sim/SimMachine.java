@@ -239,7 +239,8 @@ public final class SimMachine {
         final SimThread thread;
         final SimEnvironment environment;
         final SimBundles bundles = new SimBundles();
-        final Group group;
+        private final Supplier<Group> join;
+        Group group;
 
         Container(SimProcess owner, GroupSettings settings) {
             this.owner = owner;
@@ -252,8 +253,9 @@ public final class SimMachine {
             });
             owner.listen(true);
             owner.setClosingTransport(false);
-            this.group = ConsortNode.open(NodeSettings.named(name), bundles, environment)
-                    .joinWithAnyProtocol(settings.transport(SimTransport.TYPE));
+            ConsortNode node = ConsortNode.open(NodeSettings.named(name), bundles, environment);
+            this.join = () -> node.joinWithAnyProtocol(settings.transport(SimTransport.TYPE));
+            this.group = join.get();
         }
 
         CompletableFuture<Void> after(long millis) {
@@ -313,6 +315,15 @@ public final class SimMachine {
                     version,
                     Objects.requireNonNull(factories.get(module)).apply(owner),
                     isWatched);
+            // Like a real container, it joins again if it has stopped at a model in its log that is installed now.
+            if (group.state() == Group.State.LEFT
+                    && !bundles.versions(TRANSPORT).isEmpty()
+                    && ConsortNode.missingModel(group)
+                            .filter(model -> !bundles.versions(new Module(Fault.Part.MODEL, model))
+                                    .isEmpty())
+                            .isPresent()) {
+                group = join.get();
+            }
             return ConsortNode.reconcileModules(group).thenAccept(isInPlace -> requireInPlace(isInPlace, module));
         }
 
