@@ -26,6 +26,11 @@ class OperatorTest {
     }
 
     @Test
+    void a_member_that_ends_before_its_first_snapshot_is_on_disk_keeps_the_state() {
+        OperatorRun.run(424, Task.SHUFFLE_MODULES, Task.SHUFFLE_MODULES);
+    }
+
+    @Test
     void a_process_stalls_for_longer_than_its_transport_may_be_away() {
         OperatorRun.run(9855);
     }

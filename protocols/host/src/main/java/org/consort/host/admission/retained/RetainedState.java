@@ -161,7 +161,7 @@ public final class RetainedState {
     /**
      * Retains the state of a member that ends without yielding to another one, in case no other node has all its
      * entries. The member may end in the middle of a stack change, so a node without a log rejoins with a full
-     * transfer.
+     * transfer. After a change to a durable stack, the only copy is in memory until the first snapshot is on disk.
      *
      * @param hasProtocolFailed then a durable group's state may not be on disk yet
      */
@@ -170,7 +170,7 @@ public final class RetainedState {
             return;
         }
         try {
-            if (!of.isDurable() || hasProtocolFailed) {
+            if (!of.isOnDisk() || hasProtocolFailed) {
                 remember(of, of.view().line());
                 take(of, of.isDurable());
                 requireFullTransfer();
