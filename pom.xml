@@ -38,7 +38,7 @@
     <module>itests/testkit</module>
     <module>protocols/ring</module>
     <module>protocols/quorum</module>
-    <module>protocols/ratis</module>
+    <module>distribution/examples/ratis</module>
     <module>protocols/views</module>
     <module>itests/junit</module>
     <module>transports/links</module>
@@ -49,7 +49,7 @@
     <module>abstractions/database</module>
     <module>abstractions/equilibrium</module>
     <module>abstractions/collectives</module>
-    <module>abstractions/features</module>
+    <module>distribution/addons/features/model</module>
     <module>abstractions/memory</module>
     <module>abstractions/services</module>
     <module>abstractions/objects</module>
@@ -59,20 +59,20 @@
     <module>distribution/management/commands</module>
     <module>distribution/container/launcher</module>
     <module>distribution/container/shell</module>
-    <module>distribution/container/deployer</module>
+    <module>distribution/addons/features/deployer</module>
     <module>distribution/management/http</module>
-    <module>distribution/services/scheduler</module>
-    <module>distribution/services/standby</module>
-    <module>distribution/services/etcd</module>
+    <module>distribution/addons/scheduler/service</module>
+    <module>distribution/addons/standby</module>
+    <module>distribution/addons/etcd</module>
     <module>distribution/management/metrics</module>
     <module>distribution/management/console</module>
-    <module>distribution/management/webconsole</module>
+    <module>distribution/addons/webconsole</module>
     <module>distribution/demo</module>
     <module>distribution/maven/embedded</module>
-    <module>distribution/integrations/spring-integration</module>
-    <module>distribution/integrations/shedlock</module>
-    <module>distribution/integrations/micrometer</module>
-    <module>distribution/integrations/spring-boot</module>
+    <module>distribution/addons/spring-integration</module>
+    <module>distribution/addons/shedlock</module>
+    <module>distribution/addons/micrometer</module>
+    <module>distribution/addons/spring-boot</module>
     <module>distribution/container/osgi</module>
     <module>distribution/maven/bom</module>
     <module>distribution</module>

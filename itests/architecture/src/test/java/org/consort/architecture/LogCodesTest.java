@@ -28,7 +28,7 @@ class LogCodesTest {
                 || module.path().equals(Module.NODE)
                 || module.path().equals(Module.OBJECTS)
                 || module.path().equals("abstractions/services")
-                || module.path().equals("distribution/integrations/spring-boot")
+                || module.path().equals("distribution/addons/spring-boot")
                 || module.path().startsWith("transports/"))) {
             for (Path file : module.mainSources()) {
                 Matcher line = SAID.matcher(Repository.text(file));

@@ -39,7 +39,7 @@ record Module(String path, Path folder) {
 
     private static final String MONITORING = "distribution/management/monitoring";
 
-    private static final String INTEGRATIONS = "distribution/integrations/";
+    private static final String INTEGRATIONS = "distribution/addons/(micrometer|shedlock|spring-.*)";
 
     /** Its doctor greets seeds as a member does, at the group's security level, and its offline tools read logs. */
     private static final String LAUNCHER = "distribution/container/launcher";
@@ -49,12 +49,12 @@ record Module(String path, Path folder) {
 
     /** True for the modules that are deterministic machines: our own protocols, and abstractions. */
     boolean isMachine() {
-        return (path.startsWith("protocols/") && !path.equals(HOST) && !path.equals("protocols/ratis")) || isModel();
+        return (path.startsWith("protocols/") && !path.equals(HOST)) || isModel();
     }
 
     /** True for the modules that implement a layer behind the API: nobody compiles against them. */
     boolean isImplementation() {
-        return path.startsWith("protocols/") || path.startsWith("transports/") || isModel();
+        return path.startsWith("protocols/") || path.startsWith("transports/") || path.startsWith("distribution/examples/") || isModel();
     }
 
     /** True for the libraries that are bundles of their own (ADR 59). */
@@ -63,7 +63,7 @@ record Module(String path, Path folder) {
     }
 
     private boolean isModel() {
-        return path.startsWith("abstractions/") && !path.equals(OBJECTS);
+        return (path.startsWith("abstractions/") && !path.equals(OBJECTS)) || path.endsWith("/model");
     }
 
     /** True if main code of this module may use main code of the other. */
@@ -71,8 +71,8 @@ record Module(String path, Path folder) {
         if (equals(other) || other.path.equals(API) || takesAlong(other)) {
             return true;
         }
-        if (path.startsWith(INTEGRATIONS)) {
-            return other.path.equals(OBJECTS) || other.path.equals(MONITORING) || other.path.startsWith(INTEGRATIONS);
+        if (path.matches(INTEGRATIONS)) {
+            return other.path.equals(OBJECTS) || other.path.equals(MONITORING) || other.path.matches(INTEGRATIONS);
         }
         if ((other.path.equals(COMMANDS) || other.path.equals(MONITORING)) && path.startsWith("distribution/")) {
             return true;
@@ -88,7 +88,7 @@ record Module(String path, Path folder) {
     }
 
     private String layer() {
-        return path.substring(0, path.indexOf('/') + 1);
+        return isModel() ? "abstractions/" : path.substring(0, path.indexOf('/') + 1);
     }
 
     List<Path> mainSources() {

@@ -26,7 +26,7 @@ class FeatureServiceCompatibilityTest {
 
     @Test
     void both_read_the_documented_feature_alike() throws IOException {
-        String json = Files.readString(Path.of("../../../docs/templates/feature/checks.json"));
+        String json = Files.readString(Path.of("../../../../docs/templates/feature/checks.json"));
         assertEquivalent(felix.readFeature(new StringReader(json)), FeatureDocument.parse("checks.json", json));
     }
 

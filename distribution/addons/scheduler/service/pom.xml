@@ -6,7 +6,7 @@
     <groupId>org.consort</groupId>
     <artifactId>consort</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../../pom.xml</relativePath>
+    <relativePath>../../../../pom.xml</relativePath>
   </parent>
   <artifactId>consort-scheduler</artifactId>
   <name>Consort :: Job scheduler</name>
