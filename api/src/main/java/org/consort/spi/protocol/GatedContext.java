@@ -72,8 +72,8 @@ public final class GatedContext implements ProtocolContext {
     }
 
     @Override
-    public Frame frame() {
-        return context.frame();
+    public Frame newFrame() {
+        return context.newFrame();
     }
 
     @Override
@@ -117,8 +117,8 @@ public final class GatedContext implements ProtocolContext {
     }
 
     @Override
-    public boolean leavesOut(Collection<MemberId> members) {
-        return context.leavesOut(members);
+    public boolean recordExclusion(Collection<MemberId> members) {
+        return context.recordExclusion(members);
     }
 
     @Override

@@ -60,7 +60,7 @@ public interface Protocol {
     void start(EpochStart start, long nowNanos);
 
     /** True if {@link #submit} accepts another block now; false when the window is full. */
-    boolean accepts();
+    boolean canSubmit();
 
     /**
      * How large the next block should be, from 1 to {@link Block#LIMIT_BYTES}. The entry that reaches this size is its
@@ -71,7 +71,7 @@ public interface Protocol {
     }
 
     /**
-     * Orders another block of this member. Called only when {@link #accepts} is true. The protocol retains the slab for
+     * Orders another block of this member. Called only when {@link #canSubmit} is true. The protocol retains the slab for
      * as long as it needs it. Regardless of view changes, it must eventually deliver the block or return it from
      * {@link #stop}. A best-effort block is delivered at this member immediately, but {@link #stop} may still return
      * it.
@@ -83,7 +83,7 @@ public interface Protocol {
      *
      * @throws MalformedException if it is malformed; nothing has changed then
      */
-    void frame(MemberId from, Slab slab, int offset, int length, long nowNanos);
+    void onFrame(MemberId from, Slab slab, int offset, int length, long nowNanos);
 
     /** The outgoing link to a member is up. Frames that were sent over an earlier link will not arrive any more. */
     void linkUp(MemberId peer, long nowNanos);
@@ -102,7 +102,7 @@ public interface Protocol {
 
     /**
      * Reports that a dead member took part in no decision that excluded this one; see
-     * {@link ProtocolContext#leavesOut}. The group therefore cannot have continued elsewhere with its help. The host
+     * {@link ProtocolContext#recordExclusion}. The group therefore cannot have continued elsewhere with its help. The host
      * learns this when the dead member's node restarts with its files. The call follows {@link #crashed}, possibly much
      * later.
      */
@@ -154,10 +154,10 @@ public interface Protocol {
     }
 
     /** Called when the time returned by {@link #nextDeadlineNanos} is reached. */
-    void deadline(long nowNanos);
+    void onDeadline(long nowNanos);
 
     /**
-     * The time of the next call of {@link #deadline}, or {@link Long#MAX_VALUE} for none. The host asks after every
+     * The time of the next call of {@link #onDeadline}, or {@link Long#MAX_VALUE} for none. The host asks after every
      * call.
      */
     long nextDeadlineNanos();
@@ -165,7 +165,7 @@ public interface Protocol {
     /**
      * Marks the end of a batch of calls. The protocol should now send its pending data, in as few frames as possible.
      */
-    void burstEnd(long nowNanos);
+    void flush(long nowNanos);
 
     /**
      * Ends the epoch at this member. The protocol delivers and submits nothing more, but answers frames until

@@ -33,7 +33,7 @@ public interface ProtocolContext {
      * Returns a frame to fill and {@link #send}. There is only one, and the next call clears it. It begins with the
      * host's own header, so its length is not zero. The receiver gets only what was appended.
      */
-    Frame frame();
+    Frame newFrame();
 
     /**
      * Delivers a block. Atomic blocks must come in log order and without gaps.
@@ -77,14 +77,14 @@ public interface ProtocolContext {
      * <p>A protocol that does not do so must ignore {@link Protocol#diedInContact}.
      *
      * @return true if the record is stable; if not, the protocol must not agree yet, and asks again at the next
-     *     {@link Protocol#burstEnd}
+     *     {@link Protocol#flush}
      */
-    default boolean leavesOut(Collection<MemberId> members) {
+    default boolean recordExclusion(Collection<MemberId> members) {
         return true;
     }
 
     /**
-     * Withdraws {@link #leavesOut} for a member that has learned of every decision that this one has agreed to. A new
+     * Withdraws {@link #recordExclusion} for a member that has learned of every decision that this one has agreed to. A new
      * view or epoch has the same effect, so only a protocol that takes decisions within a view needs this.
      */
     default void includes(MemberId member) {}
@@ -139,7 +139,7 @@ public interface ProtocolContext {
     void complain(MemberId peer, String why);
 
     /**
-     * Asks for a call of {@link Protocol#burstEnd}, or of {@link Protocol#prepare} before the start. Any thread may
+     * Asks for a call of {@link Protocol#flush}, or of {@link Protocol#prepare} before the start. Any thread may
      * call this at any time, even after {@link Protocol#close}. It never blocks, and several requests may share one
      * call. Only for a protocol that is not {@linkplain ProtocolFactory#isDeterministic deterministic}.
      */

@@ -99,7 +99,7 @@ public class RingFrames {
         }
 
         @Override
-        public Frame frame() {
+        public Frame newFrame() {
             throw new UnsupportedOperationException();
         }
 

@@ -99,8 +99,8 @@ class FrozenFramesTest {
                 String[] fields = line.split(" ");
                 long now = Long.parseLong(fields[0]);
                 ByteBuffer frame = ByteBuffer.wrap(HEX.parseHex(fields[2]));
-                follower.frame(new MemberId(fields[1], 1), Slab.copyOf(frame), 0, frame.capacity(), now);
-                follower.burstEnd(now);
+                follower.onFrame(new MemberId(fields[1], 1), Slab.copyOf(frame), 0, frame.capacity(), now);
+                follower.flush(now);
             }
 
             assertEquals(Files.readAllLines(release.resolve(protocol.type() + "-log.txt")), logOfFollower(sim));

@@ -147,7 +147,7 @@ class LargeGroupTest {
                 .buffer();
         sim.call("a", machine -> {
             ((DurableProtocol) machine).diskFails("planted", sim.clock().nowNanos());
-            machine.frame(
+            machine.onFrame(
                     view.members().get(1).id(),
                     Slab.copyOf(refusal),
                     0,

@@ -177,7 +177,7 @@ final class OperatorRun {
         service.ifPresent(flaw -> models.add(flaw.services()));
         Set<String> faulty = new HashSet<>();
         BiConsumer<String, String> bug = (node, method) -> {
-            if (method.equals("burstEnd") && faulty.remove(node)) {
+            if (method.equals("flush") && faulty.remove(node)) {
                 throw new IllegalStateException("planted");
             }
         };

@@ -65,7 +65,7 @@ class ProtocolExceptionTest {
      * a log refuses the force.
      */
     @ParameterizedTest
-    @ValueSource(strings = {"start", "checkpoint", "stored", "frame", "burstEnd|stop|close", "leader"})
+    @ValueSource(strings = {"start", "checkpoint", "stored", "onFrame", "flush|stop|close", "leader"})
     void another_protocol_continues_with_all_entries(String methods) {
         for (long seed : seeds()) {
             failAndForce(seed, methods);
@@ -74,7 +74,7 @@ class ProtocolExceptionTest {
 
     @Test
     void a_log_is_readable_although_its_protocol_fails_to_stop() {
-        failAndForce(1841984137703424L, "burstEnd|stop|close");
+        failAndForce(1841984137703424L, "flush|stop|close");
     }
 
     /**
@@ -83,7 +83,7 @@ class ProtocolExceptionTest {
      */
     @Test
     void a_force_at_a_member_in_memory_asks_the_nodes_that_have_a_later_log() {
-        Run run = new Run(3, ALL_NODES, "burstEnd|stop|close", callsBeforeFailure(3));
+        Run run = new Run(3, ALL_NODES, "flush|stop|close", callsBeforeFailure(3));
         run.run("quorum", force("a", 5_000, Force.IF_BLOCKED));
         assertFalse(((StackChangeResult) run.forced.get(0).orThrow()).missing().contains("b"));
     }
@@ -118,7 +118,7 @@ class ProtocolExceptionTest {
     void a_member_that_outlives_the_others_keeps_its_state_until_its_log_is_read() {
         for (long seed :
                 LongStream.concat(LongStream.of(2), LongStream.of(seeds())).toArray()) {
-            Run run = new Run(seed, "[bc]", "frame", 300);
+            Run run = new Run(seed, "[bc]", "onFrame", 300);
             run.everywhere = "recovered";
             run.run("quorum", force("a", 14_000, Force.EVEN_IF_ORDERING));
         }

@@ -169,8 +169,8 @@ class ReadsTest {
         }
 
         @Override
-        public Frame frame() {
-            return context.frame();
+        public Frame newFrame() {
+            return context.newFrame();
         }
 
         @Override

@@ -69,7 +69,7 @@ class RetainedTailTest {
         }
 
         private void call(String node, String method) {
-            if (answersLeft <= 0 && method.matches("frame|burstEnd")) {
+            if (answersLeft <= 0 && method.matches("onFrame|flush")) {
                 throw new IllegalStateException("planted");
             }
         }

@@ -153,7 +153,7 @@ final class JvmWarmup {
     private void submit() {
         for (WarmupMember member : warmupMembers) {
             Protocol protocol = member.epochs.protocolOrNull();
-            if (member.index != dead && protocol != null && protocol.accepts()) {
+            if (member.index != dead && protocol != null && protocol.canSubmit()) {
                 Slab slab = Slab.of(ByteBuffer.allocate(BLOCK_BYTES));
                 protocol.submit(new Block(member.index, Delivery.ATOMIC, 1, slab, 0, BLOCK_BYTES));
                 slab.release();
@@ -177,8 +177,8 @@ final class JvmWarmup {
             now += STEP_NANOS;
             for (WarmupMember member : warmupMembers) {
                 if (member.index != dead) {
-                    member.epochs.deadline(now);
-                    member.epochs.burstEnd(now);
+                    member.epochs.onDeadline(now);
+                    member.epochs.flush(now);
                 }
             }
             for (int i = inFlight.size(); i > 0; i--) {
@@ -206,7 +206,7 @@ final class JvmWarmup {
                 new FrameOrigin(from, frame.bytes().getInt(1), stack.path()));
         if (to != null && sent.to() != dead) {
             int length = frame.bytes().capacity() - FrameKind.HEADER;
-            to.frame(from, frame, FrameKind.HEADER, length, now);
+            to.onFrame(from, frame, FrameKind.HEADER, length, now);
         }
         frame.release();
     }

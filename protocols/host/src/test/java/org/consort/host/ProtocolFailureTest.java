@@ -64,9 +64,9 @@ class ProtocolFailureTest {
                 "start",
                 "linkUp",
                 "statistics",
-                "accepts",
+                "canSubmit",
                 "submit",
-                "burstEnd",
+                "flush",
                 "nextDeadlineNanos",
                 "start|stop|close"
             })
@@ -203,7 +203,7 @@ class ProtocolFailureTest {
         tails.put("a", new UndeliveredTail(List.of(2L), isBrokenAtBoth ? broken : List.of()));
         tails.put("c", new UndeliveredTail(List.of(1L), List.of()));
 
-        fails = (node, method) -> method.equals("burstEnd");
+        fails = (node, method) -> method.equals("flush");
         List.of("a", "b", "c").forEach(this::awaitFailure);
         cluster.network.heal();
 
@@ -213,7 +213,7 @@ class ProtocolFailureTest {
     @Test
     void only_a_frame_can_be_malformed() {
         exception = new MalformedException("planted");
-        a_group_returns_to_its_previous_protocol("burstEnd");
+        a_group_returns_to_its_previous_protocol("flush");
     }
 
     @Test

@@ -108,7 +108,7 @@ public final class Sequencer implements Protocol {
     }
 
     @Override
-    public boolean accepts() {
+    public boolean canSubmit() {
         return pending.size() < window;
     }
 
@@ -144,13 +144,13 @@ public final class Sequencer implements Protocol {
     private void push(MemberId to) {
         ArrayDeque<ByteWriter> waiting = java.util.Objects.requireNonNull(unsent.get(to));
         while (!waiting.isEmpty()
-                && context.send(to, context.frame().putCopy(waiting.element().buffer())) != Offer.BUSY) {
+                && context.send(to, context.newFrame().putCopy(waiting.element().buffer())) != Offer.BUSY) {
             waiting.remove();
         }
     }
 
     @Override
-    public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
+    public void onFrame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
         ByteReader in = new ByteReader(slab, offset, length);
         if (!view().contains(from) || out) {
             return;
@@ -383,7 +383,7 @@ public final class Sequencer implements Protocol {
     }
 
     @Override
-    public void deadline(long nowNanos) {}
+    public void onDeadline(long nowNanos) {}
 
     @Override
     public long nextDeadlineNanos() {
@@ -391,13 +391,13 @@ public final class Sequencer implements Protocol {
     }
 
     @Override
-    public void burstEnd(long nowNanos) {
+    public void flush(long nowNanos) {
         List.copyOf(unsent.keySet()).forEach(this::push);
         for (int i = later.size(); i > 0 && !over(); i--) {
             later.remove().run();
         }
         if (!later.isEmpty() && !over()) {
-            burstEnd(nowNanos);
+            flush(nowNanos);
         }
     }
 

@@ -22,7 +22,7 @@ final class MessageSender {
 
     /** A new frame of this kind, with its header. */
     Frame begin(int kind) {
-        return host.frame().putByte(kind).putLong(line).putLong(term.number());
+        return host.newFrame().putByte(kind).putLong(line).putLong(term.number());
     }
 
     boolean send(MemberId to, Frame frame) {

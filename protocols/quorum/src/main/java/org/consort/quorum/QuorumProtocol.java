@@ -94,7 +94,7 @@ final class QuorumProtocol implements DurableProtocol {
     }
 
     @Override
-    public boolean accepts() {
+    public boolean canSubmit() {
         return machine != null && !host.isShut() && machine.accepts(window.bytes());
     }
 
@@ -110,7 +110,7 @@ final class QuorumProtocol implements DurableProtocol {
     }
 
     @Override
-    public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
+    public void onFrame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
         FrameHandler handler = frameHandler;
         if (handler != null && !host.isOut()) {
             handler.frame(from, new ByteReader(slab, offset, length), nowNanos);
@@ -189,7 +189,7 @@ final class QuorumProtocol implements DurableProtocol {
     }
 
     @Override
-    public void deadline(long nowNanos) {
+    public void onDeadline(long nowNanos) {
         machine().advance(nowNanos);
     }
 
@@ -199,7 +199,7 @@ final class QuorumProtocol implements DurableProtocol {
     }
 
     @Override
-    public void burstEnd(long nowNanos) {
+    public void flush(long nowNanos) {
         if (machine != null && !host.isOut()) {
             machine.advance(nowNanos);
             machine.burstEnd(nowNanos);

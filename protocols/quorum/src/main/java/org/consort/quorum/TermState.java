@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The current term of this member, and its vote and role in it (§3.3). Term and vote must be stable before any answer
- * that depends on them is sent: see {@link QuorumProtocol#burstEnd}.
+ * that depends on them is sent: see {@link QuorumProtocol#flush}.
  */
 final class TermState {
 

@@ -157,7 +157,7 @@ final class Cluster {
             for (String name : who) {
                 Node node = nodes.get(name);
                 if (node != null && node.machine.nextDeadlineNanos() <= now) {
-                    node.call(machine -> machine.deadline(now));
+                    node.call(machine -> machine.onDeadline(now));
                 }
             }
             settle();
@@ -178,7 +178,7 @@ final class Cluster {
         }
         Slab slab = Slab.of(ByteBuffer.wrap(sent.bytes()));
         MemberId from = new MemberId(sent.from(), 1);
-        to.call(machine -> machine.frame(from, slab, 0, sent.bytes().length, now));
+        to.call(machine -> machine.onFrame(from, slab, 0, sent.bytes().length, now));
         slab.release();
     }
 
@@ -209,7 +209,7 @@ final class Cluster {
         /** Calls the machine, and ends the burst. */
         void call(java.util.function.Consumer<Protocol> what) {
             what.accept(machine);
-            machine.burstEnd(now);
+            machine.flush(now);
         }
 
         /** Submits an atomic block of this number. */
@@ -266,7 +266,7 @@ final class Cluster {
         }
 
         @Override
-        public Frame frame() {
+        public Frame newFrame() {
             return frame.clear().putByte(0).putInt(1);
         }
 

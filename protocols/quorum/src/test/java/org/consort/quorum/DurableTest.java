@@ -73,7 +73,7 @@ class DurableTest {
         }
 
         @Override
-        public Frame frame() {
+        public Frame newFrame() {
             return frame.clear();
         }
 
@@ -147,7 +147,7 @@ class DurableTest {
     }
 
     private void end() {
-        machine.burstEnd(now);
+        machine.flush(now);
     }
 
     private void stored() {
@@ -156,7 +156,7 @@ class DurableTest {
     }
 
     private void takes(MemberId from, Frame frame) {
-        machine.frame(from, Slab.of(Host.flat(frame)), 0, frame.length(), now);
+        machine.onFrame(from, Slab.of(Host.flat(frame)), 0, frame.length(), now);
     }
 
     private static Frame frame(int kind, long term) {
@@ -231,7 +231,7 @@ class DurableTest {
     void asks_for_votes_when_its_own_is_stable_and_not_before() {
         checkpoint();
         now = 10_000_000_000L;
-        machine.deadline(now);
+        machine.onDeadline(now);
         end();
         assertTrue(host.hasSent(MessageKind.REQUEST_VOTE), "a pre-vote binds nobody (§9.6)");
         host.sent.clear();
@@ -250,13 +250,13 @@ class DurableTest {
         View alone = new View(LINE, 1, 1, View.Policy.MAJORITY, List.of(), 1, List.of(member(0, A)));
         one.start(new EpochStart(1, alone, 2, List.of()), 0);
         one.checkpoint();
-        one.burstEnd(0);
+        one.flush(0);
         one.stored(lone.syncs, 0);
-        one.burstEnd(0);
+        one.flush(0);
         one.stored(lone.syncs, 0);
         Slab slab = Slab.of(ByteBuffer.allocate(8));
         one.submit(new Block(0, Delivery.ATOMIC, 1, slab, 0, 8));
-        one.burstEnd(0);
+        one.flush(0);
         assertEquals(List.of(), lone.delivered, "§10.2.1: it may write in parallel, and counts itself when it is done");
 
         one.stored(lone.syncs, 0);
@@ -328,13 +328,13 @@ class DurableTest {
         machine.diskFails("no space left on device", now);
         now = 20_000_000_000L;
         host.sent.clear();
-        machine.deadline(now);
+        machine.onDeadline(now);
         end();
         assertFalse(host.hasSent(MessageKind.REQUEST_VOTE));
 
         machine.diskFails("", now);
         now = 40_000_000_000L;
-        machine.deadline(now);
+        machine.onDeadline(now);
         end();
         assertTrue(host.hasSent(MessageKind.REQUEST_VOTE), "it recovers by itself");
     }
@@ -360,7 +360,7 @@ class DurableTest {
     private void lead() {
         checkpoint();
         now = 10_000_000_000L;
-        machine.deadline(now);
+        machine.onDeadline(now);
         takes(A, frame(MessageKind.VOTE, 0).putByte(0).putByte(1).putLong(0));
         end();
         stored();

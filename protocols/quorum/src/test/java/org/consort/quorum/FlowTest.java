@@ -53,7 +53,7 @@ class FlowTest {
     /** Submits blocks of 2 KiB until no more are accepted. Returns how many were. */
     private static int submitAll(Cluster cluster) {
         int taken = 0;
-        while (cluster.at("a").machine.accepts()) {
+        while (cluster.at("a").machine.canSubmit()) {
             cluster.at("a").submit(taken++, 2_048);
             cluster.settle();
         }

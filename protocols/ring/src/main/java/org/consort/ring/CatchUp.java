@@ -105,7 +105,7 @@ final class CatchUp {
 
     private void sendRequest(long nowNanos) {
         Frame request = ring.id()
-                .begin(context.frame(), MessageKind.CATCH_UP)
+                .begin(context.newFrame(), MessageKind.CATCH_UP)
                 .putLong(log.numbers().known() + 1);
         isRequestPending = context.send(ring.id(donor), request) == Channel.Offer.ACCEPTED;
         requestedNanos = nowNanos;

@@ -331,7 +331,7 @@ final class ResponseMonitor {
             // A coordinator may be too busy to see a roll call in time.
             boolean replies = owedReply.get(rank) || coordinates && reported[rank].length > 0;
             if ((isWitness || wantsReply || replies) && rank != ring.self() && !status.isGone(ring.id(rank))) {
-                Frame frame = ring.id().begin(context.frame(), MessageKind.PROBE);
+                Frame frame = ring.id().begin(context.newFrame(), MessageKind.PROBE);
                 new Probe(asks, wantsReply, isPartial, log.delivered(), own).write(frame);
                 context.send(ring.id(rank), frame);
             }

@@ -66,7 +66,7 @@ final class RingProtocol implements Protocol {
     }
 
     @Override
-    public boolean accepts() {
+    public boolean canSubmit() {
         return isRunning()
                 && leaving == null
                 && !context.isShut()
@@ -96,7 +96,7 @@ final class RingProtocol implements Protocol {
     }
 
     @Override
-    public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
+    public void onFrame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
         ByteReader in = new ByteReader(slab, offset, length);
         int kind = in.getByte();
         RingId of = RingId.read(in);
@@ -198,7 +198,7 @@ final class RingProtocol implements Protocol {
     }
 
     @Override
-    public void deadline(long nowNanos) {
+    public void onDeadline(long nowNanos) {
         advance(nowNanos);
     }
 
@@ -211,7 +211,7 @@ final class RingProtocol implements Protocol {
     }
 
     @Override
-    public void burstEnd(long nowNanos) {
+    public void flush(long nowNanos) {
         if (!context.isOut()) {
             advance(nowNanos);
         }
@@ -341,7 +341,7 @@ final class RingProtocol implements Protocol {
                 && of.view() < now.view().number()
                 && !now.view().contains(from)
                 && Straggler.asks(kind)) {
-            context.send(from, of.begin(context.frame(), MessageKind.OUTDATED));
+            context.send(from, of.begin(context.newFrame(), MessageKind.OUTDATED));
         }
     }
 

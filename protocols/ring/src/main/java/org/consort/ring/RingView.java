@@ -196,7 +196,7 @@ final class RingView {
             for (MemberId member : bypassed) {
                 status.leftOut(member);
             }
-            context.leavesOut(bypassed);
+            context.recordExclusion(bypassed);
         }
         handshake.begin(nowNanos);
         if (topology.hasNeighbours()) {

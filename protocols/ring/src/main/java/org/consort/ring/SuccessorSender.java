@@ -64,7 +64,7 @@ final class SuccessorSender {
     void resendHello() {
         context.send(
                 ring.successorId(),
-                wire.begin(context.frame(), MessageKind.HELLO).putInt(session));
+                wire.begin(context.newFrame(), MessageKind.HELLO).putInt(session));
     }
 
     /**
@@ -145,7 +145,7 @@ final class SuccessorSender {
     }
 
     private boolean sendOne() {
-        Frame frame = wire.begin(context.frame(), MessageKind.DATA);
+        Frame frame = wire.begin(context.newFrame(), MessageKind.DATA);
         frame.putLong(log.stable()).putLong(log.everywhere());
         long lastNumber = putRanges(frame);
         int nextTurn = putBlocks(frame);

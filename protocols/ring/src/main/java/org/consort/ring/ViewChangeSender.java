@@ -52,11 +52,11 @@ final class ViewChangeSender {
     }
 
     void read(int to, long round) {
-        send(to, wire.begin(context.frame(), MessageKind.READ).putLong(round));
+        send(to, wire.begin(context.newFrame(), MessageKind.READ).putLong(round));
     }
 
     void running(int to, long round, long covered) {
-        send(to, wire.begin(context.frame(), MessageKind.RUNNING).putLong(round).putLong(covered));
+        send(to, wire.begin(context.newFrame(), MessageKind.RUNNING).putLong(round).putLong(covered));
     }
 
     void flush(int to, Ballot ballot) {
@@ -99,12 +99,12 @@ final class ViewChangeSender {
                 status.leftOut(id);
             }
         }
-        return leftOut.isEmpty() || context.leavesOut(leftOut);
+        return leftOut.isEmpty() || context.recordExclusion(leftOut);
     }
 
     /** Tells a leaving member that it may stop. */
     void dismiss(MemberId leaver) {
-        context.send(leaver, wire.begin(context.frame(), MessageKind.OUTDATED));
+        context.send(leaver, wire.begin(context.newFrame(), MessageKind.OUTDATED));
     }
 
     void refuse(int to, Ballot promised) {
@@ -112,7 +112,7 @@ final class ViewChangeSender {
     }
 
     void install(MemberId to, ViewProposal settled) {
-        Frame frame = wire.begin(context.frame(), MessageKind.INSTALL);
+        Frame frame = wire.begin(context.newFrame(), MessageKind.INSTALL);
         settled.write(frame);
         context.send(to, frame);
     }
@@ -124,11 +124,11 @@ final class ViewChangeSender {
     }
 
     void query(MemberId to) {
-        context.send(to, wire.begin(context.frame(), MessageKind.QUERY));
+        context.send(to, wire.begin(context.newFrame(), MessageKind.QUERY));
     }
 
     void fetch(int to, MissingBlocks missing) {
-        Frame frame = wire.begin(context.frame(), MessageKind.FETCH);
+        Frame frame = wire.begin(context.newFrame(), MessageKind.FETCH);
         missing.write(frame);
         send(to, frame);
     }
@@ -138,7 +138,7 @@ final class ViewChangeSender {
         long seq = Math.max(missing.first(), origin.released() + 1);
         long end = Math.min(missing.last(), origin.held());
         while (seq <= end) {
-            Frame frame = wire.begin(context.frame(), MessageKind.FILL);
+            Frame frame = wire.begin(context.newFrame(), MessageKind.FILL);
             int countAt = frame.fieldPosition();
             frame.putInt(0);
             int blocks = 0;
@@ -154,13 +154,13 @@ final class ViewChangeSender {
 
     /** Answers a bypassed member that asks for the blocks from this number on. */
     void backlog(int to, Backlog backlog, long first, long everywhere) {
-        Frame frame = wire.begin(context.frame(), MessageKind.BACKLOG);
+        Frame frame = wire.begin(context.newFrame(), MessageKind.BACKLOG);
         backlog.write(frame, first, to, everywhere);
         send(to, frame);
     }
 
     void ready(int to, int session, ViewLog log) {
-        Frame frame = wire.begin(context.frame(), MessageKind.READY)
+        Frame frame = wire.begin(context.newFrame(), MessageKind.READY)
                 .putInt(session)
                 .putLong(log.numbers().known());
         long[] held = new long[ring.size()];
@@ -172,7 +172,7 @@ final class ViewChangeSender {
     }
 
     private Frame ballot(int kind, Ballot ballot) {
-        return wire.begin(context.frame(), kind).putInt(ballot.attempt()).putInt(ballot.coordinator());
+        return wire.begin(context.newFrame(), kind).putInt(ballot.attempt()).putInt(ballot.coordinator());
     }
 
     private void send(int to, Frame frame) {

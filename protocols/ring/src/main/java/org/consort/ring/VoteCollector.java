@@ -147,7 +147,7 @@ final class VoteCollector {
         answers.forEach((rank, answer) ->
                 groups.computeIfAbsent(answer, ignored -> new ArrayList<>()).add(rank));
         Frame frame =
-                wire.begin(context.frame(), MessageKind.VOTE).putLong(voteId).putInt(groups.size());
+                wire.begin(context.newFrame(), MessageKind.VOTE).putLong(voteId).putInt(groups.size());
         groups.forEach((answer, ranks) -> {
             frame.putInt(answer.remaining()).putCopy(answer).putInt(ranks.size());
             ranks.forEach(frame::putByte);

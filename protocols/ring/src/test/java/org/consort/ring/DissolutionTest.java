@@ -65,11 +65,11 @@ class DissolutionTest {
         while (!inFlight.isEmpty()) {
             Sent sent = inFlight.remove();
             Slab slab = Slab.of(sent.bytes());
-            machines.get(sent.to()).frame(sent.from(), slab, 0, sent.bytes().capacity(), nowNanos);
+            machines.get(sent.to()).onFrame(sent.from(), slab, 0, sent.bytes().capacity(), nowNanos);
         }
         machines.values().forEach(machine -> {
-            machine.deadline(nowNanos);
-            machine.burstEnd(nowNanos);
+            machine.onDeadline(nowNanos);
+            machine.flush(nowNanos);
         });
     }
 

@@ -48,7 +48,7 @@ class SentFrames implements ProtocolContext {
     }
 
     @Override
-    public Frame frame() {
+    public Frame newFrame() {
         return new Frame();
     }
 

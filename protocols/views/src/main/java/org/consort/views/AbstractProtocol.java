@@ -148,7 +148,7 @@ public abstract class AbstractProtocol implements Protocol {
 
     /** Returns a frame to fill and {@link #send}. It is reused, so send it before you ask for the next one. */
     protected final Frame newFrame() {
-        return views.frame();
+        return views.newFrame();
     }
 
     /**
@@ -203,7 +203,7 @@ public abstract class AbstractProtocol implements Protocol {
     }
 
     @Override
-    public final boolean accepts() {
+    public final boolean canSubmit() {
         return own.bytes() < windowBytes && !context.isShut();
     }
 
@@ -216,7 +216,7 @@ public abstract class AbstractProtocol implements Protocol {
     }
 
     @Override
-    public final void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
+    public final void onFrame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
         callNanos = nowNanos;
         views.take(from, new ByteReader(slab, offset, length), nowNanos)
                 .filter(in -> !views.isFrozen() && !from.equals(self))
@@ -224,16 +224,16 @@ public abstract class AbstractProtocol implements Protocol {
     }
 
     @Override
-    public final void burstEnd(long nowNanos) {
+    public final void flush(long nowNanos) {
         callNanos = nowNanos;
         if (views.isFrozen()) {
             // This may complete the view change.
-            views.burstEnd(nowNanos);
+            views.flush(nowNanos);
         }
         if (!views.isFrozen()) {
             sendPending();
             scheduleResend(nowNanos);
-            views.burstEnd(nowNanos);
+            views.flush(nowNanos);
         }
     }
 
@@ -274,9 +274,9 @@ public abstract class AbstractProtocol implements Protocol {
     }
 
     @Override
-    public final void deadline(long nowNanos) {
+    public final void onDeadline(long nowNanos) {
         callNanos = nowNanos;
-        views.deadline(nowNanos);
+        views.onDeadline(nowNanos);
         if (nowNanos >= resendAtNanos) {
             resend(nowNanos);
         }

@@ -65,14 +65,14 @@ final class PastViews {
     }
 
     private void sendDecision(MemberId to, Ending ending) {
-        Frame frame = new FrameHeader(MessageKind.INSTALL, ending.line(), ending.number()).write(context.frame());
+        Frame frame = new FrameHeader(MessageKind.INSTALL, ending.line(), ending.number()).write(context.newFrame());
         ending.next().write(frame);
         context.send(to, frame);
     }
 
     /** Announces this member's view to another member. */
     void announceView(MemberId to, View current) {
-        context.send(to, FrameHeader.of(MessageKind.ANNOUNCE, current).write(context.frame()));
+        context.send(to, FrameHeader.of(MessageKind.ANNOUNCE, current).write(context.newFrame()));
     }
 
     /** Answers a frame of another view: either its sender is behind, or this member is. */
@@ -114,7 +114,7 @@ final class PastViews {
         if (ending.isPresent()) {
             sendDecision(from, ending.get());
         } else if (!current.contains(from) || wasThere) {
-            Frame frame = FrameHeader.of(MessageKind.OUTDATED, current).write(context.frame());
+            Frame frame = FrameHeader.of(MessageKind.OUTDATED, current).write(context.newFrame());
             context.send(from, frame.putLong(header.line()).putLong(header.number()));
         }
     }

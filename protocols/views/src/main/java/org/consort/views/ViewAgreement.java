@@ -15,8 +15,8 @@ import org.consort.spi.protocol.GatedContext;
  * rule of {@link BlockOrdering}. It handles members that crash, stall, are wrongly suspected, join or leave.
  *
  * <p>Each instance of a protocol has one agreement and forwards these calls to it: {@link #start}, {@link #suspect},
- * {@link #crashed}, {@link #diedInContact}, {@link #admit}, {@link #leave}, {@link #deadline}, {@link #burstEnd}. All
- * frames of the protocol begin with the agreement's header: the protocol fills a {@link #frame} and reads what
+ * {@link #crashed}, {@link #diedInContact}, {@link #admit}, {@link #leave}, {@link #onDeadline}, {@link #flush}. All
+ * frames of the protocol begin with the agreement's header: the protocol fills a {@link #newFrame} and reads what
  * {@link #take} returns.
  *
  * <p>The oldest reachable member is the coordinator. It flushes the view: all reachable members freeze and report what
@@ -95,8 +95,8 @@ public final class ViewAgreement {
     }
 
     /** Returns a frame with the agreement's header, for the ordering to fill and send. */
-    public Frame frame() {
-        return frame(MessageKind.ORDERING);
+    public Frame newFrame() {
+        return newFrame(MessageKind.ORDERING);
     }
 
     /**
@@ -193,7 +193,7 @@ public final class ViewAgreement {
      * A burst of calls is over. Call this while {@linkplain #isFrozen frozen}, too: a view change may be waiting for
      * it.
      */
-    public void burstEnd(long nowNanos) {
+    public void flush(long nowNanos) {
         if (notice.isPresent() || context.isOut()) {
             return;
         }
@@ -204,7 +204,7 @@ public final class ViewAgreement {
     }
 
     /** The time of {@link #nextDeadlineNanos} has come, or may have. */
-    public void deadline(long nowNanos) {
+    public void onDeadline(long nowNanos) {
         if (notice.isPresent()) {
             continueLeaving(nowNanos);
         } else if (nowNanos >= retryAt) {
@@ -213,7 +213,7 @@ public final class ViewAgreement {
         }
     }
 
-    /** Returns when {@link #deadline} must be called. */
+    /** Returns when {@link #onDeadline} must be called. */
     public long nextDeadlineNanos() {
         return context.isOut() ? Long.MAX_VALUE : retryAt;
     }
@@ -257,7 +257,7 @@ public final class ViewAgreement {
     }
 
     private void request(MemberId coordinator, long now) {
-        Frame frame = frame(MessageKind.REQUEST);
+        Frame frame = newFrame(MessageKind.REQUEST);
         // Suspicions come and go one by one when a partition begins or heals. Only those that last show a broken link.
         boolean haveLasted = now - suspectsChangedAt >= RETRY_NANOS;
         Ranks.write(frame, haveLasted ? reachable.unreachable(view()) : Set.of(), view());
@@ -289,7 +289,7 @@ public final class ViewAgreement {
         round = Optional.of(next);
         for (MemberId peer : next.asked()) {
             if (!peer.equals(self)) {
-                Frame frame = frame(MessageKind.FLUSH);
+                Frame frame = newFrame(MessageKind.FLUSH);
                 next.ballot().write(frame);
                 context.send(peer, frame);
             }
@@ -335,7 +335,7 @@ public final class ViewAgreement {
             reported(self, ballot, report, now);
             return;
         }
-        Frame frame = frame(MessageKind.REPORT);
+        Frame frame = newFrame(MessageKind.REPORT);
         ballot.write(frame);
         report.write(frame);
         context.send(from, frame);
@@ -363,7 +363,7 @@ public final class ViewAgreement {
                         reachable.silentBeside(view(), mine.get().asked()));
         for (MemberId peer : mine.get().asked()) {
             if (!peer.equals(self)) {
-                Frame frame = frame(MessageKind.PROPOSE);
+                Frame frame = newFrame(MessageKind.PROPOSE);
                 ballot.write(frame);
                 Ranks.write(frame, mine.get().asked(), view());
                 next.write(frame);
@@ -399,7 +399,7 @@ public final class ViewAgreement {
         if (from.equals(self)) {
             accepted(self, promised, now);
         } else {
-            Frame frame = frame(MessageKind.ACCEPT);
+            Frame frame = newFrame(MessageKind.ACCEPT);
             promised.write(frame);
             context.send(from, frame);
         }
@@ -412,7 +412,7 @@ public final class ViewAgreement {
                         || !received.next().view().contains(id))
                 .filter(id -> !id.equals(self) && !reachable.hasDiedInContact(id))
                 .toList();
-        return leftOut.isEmpty() || context.leavesOut(leftOut);
+        return leftOut.isEmpty() || context.recordExclusion(leftOut);
     }
 
     private void accepted(MemberId from, Ballot ballot, long now) {
@@ -480,7 +480,7 @@ public final class ViewAgreement {
         }
     }
 
-    private Frame frame(MessageKind kind) {
-        return FrameHeader.of(kind, view()).write(context.frame());
+    private Frame newFrame(MessageKind kind) {
+        return FrameHeader.of(kind, view()).write(context.newFrame());
     }
 }

@@ -64,7 +64,7 @@ class AbstractProtocolTest {
         public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
             Set<Object> asked = new HashSet<>();
             InvocationHandler late = (proxy, method, arguments) -> {
-                if (method.getName().equals("leavesOut") && asked.add(arguments[0])) {
+                if (method.getName().equals("recordExclusion") && asked.add(arguments[0])) {
                     return false;
                 }
                 try {

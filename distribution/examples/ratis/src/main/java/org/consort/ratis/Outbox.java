@@ -65,7 +65,7 @@ final class Outbox {
     /** Sends a frame at once. */
     Channel.Offer send(Envelope envelope) {
         int length = envelope.bytes().length;
-        Frame frame = context.frame()
+        Frame frame = context.newFrame()
                 .putByte(envelope.kind().ordinal())
                 .putLong(line)
                 .putLong(envelope.number())

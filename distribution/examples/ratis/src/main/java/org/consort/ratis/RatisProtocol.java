@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * The adapter of one member for one epoch.
  *
  * <p>A block becomes one of the {@link PendingCommands}, and goes to the leader's {@link RatisServer}. Ratis replicates
- * it through {@link FrameRpc}, and commits it into each member's {@link CommitQueue}. {@link #burstEnd} takes it from
+ * it through {@link FrameRpc}, and commits it into each member's {@link CommitQueue}. {@link #flush} takes it from
  * there, and delivers it unless the {@link OrderingState} has seen it before.
  */
 @SuppressWarnings("NullAway.Init") // The host calls start before the methods that need its fields.
@@ -112,7 +112,7 @@ final class RatisProtocol implements Protocol {
     // ---- input
 
     @Override
-    public boolean accepts() {
+    public boolean canSubmit() {
         return !hasEnded() && pending.hasRoom() && awaited.isEmpty();
     }
 
@@ -140,7 +140,7 @@ final class RatisProtocol implements Protocol {
     }
 
     @Override
-    public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
+    public void onFrame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
         ByteReader in = new ByteReader(slab, offset, length);
         FrameKind kind = in.getEnum(FrameKind.values());
         long line = in.getLong();
@@ -211,7 +211,7 @@ final class RatisProtocol implements Protocol {
      * Ratis does not report that it has lost its leader, or has shut down. The burst that follows this call finds out.
      */
     @Override
-    public void deadline(long nowNanos) {
+    public void onDeadline(long nowNanos) {
         pollNanos = nowNanos + settings.electionNanos();
         pending.deadline(nowNanos);
     }
@@ -224,11 +224,11 @@ final class RatisProtocol implements Protocol {
     // ---- output
 
     @Override
-    public void burstEnd(long nowNanos) {
+    public void flush(long nowNanos) {
         if (context.isOut()) {
             return;
         }
-        boolean accepted = accepts();
+        boolean accepted = canSubmit();
         updateStatus();
         List<LogEntry> entries = server.commits().drain();
         entries.forEach(this::apply);
@@ -241,7 +241,7 @@ final class RatisProtocol implements Protocol {
             status.leader().ifPresent(leader -> pending.send(command -> sendTo(leader, command), nowNanos));
         }
         outbox.flush(lost -> rpc.linkDown(lost.to()));
-        if (!entries.isEmpty() || accepts() && !accepted) {
+        if (!entries.isEmpty() || canSubmit() && !accepted) {
             // The host submits before this call, so it needs another turn.
             context.wakeUp();
         }

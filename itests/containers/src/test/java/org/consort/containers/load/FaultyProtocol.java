@@ -57,7 +57,7 @@ public final class FaultyProtocol implements BundleActivator {
             }
             AtomicBoolean stalled = new AtomicBoolean();
             InvocationHandler faults = (proxy, method, arguments) -> {
-                if (!method.getName().equals("accepts")) {
+                if (!method.getName().equals("canSubmit")) {
                     return method.invoke(real, arguments);
                 }
                 if (Files.deleteIfExists(Path.of("throw"))) {
@@ -66,7 +66,7 @@ public final class FaultyProtocol implements BundleActivator {
                 if (Files.deleteIfExists(Path.of("stall"))) {
                     stalled.set(true);
                 }
-                return !stalled.get() && real.accepts();
+                return !stalled.get() && real.canSubmit();
             };
             return (Protocol)
                     Proxy.newProxyInstance(Protocol.class.getClassLoader(), new Class<?>[] {Protocol.class}, faults);

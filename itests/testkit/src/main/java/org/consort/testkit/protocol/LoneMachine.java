@@ -65,7 +65,7 @@ final class LoneMachine implements ProtocolContext {
         pending.forEach(level -> blocks.add(block(30, level)));
         machine.start(new EpochStart(1, view, 2, blocks), now);
         blocks.forEach(block -> block.slab().release());
-        machine.burstEnd(now);
+        machine.flush(now);
     }
 
     private void prepare() {
@@ -105,16 +105,16 @@ final class LoneMachine implements ProtocolContext {
         Block block = block(bytes, level);
         machine.submit(block);
         block.slab().release();
-        machine.burstEnd(now);
+        machine.flush(now);
     }
 
     void run(long millis) {
         for (long end = now + millis * MILLI; now < end; now += MILLI) {
             clock.runUntil(now);
             if (machine.nextDeadlineNanos() <= now) {
-                machine.deadline(now);
+                machine.onDeadline(now);
             }
-            machine.burstEnd(now);
+            machine.flush(now);
         }
     }
 
@@ -153,7 +153,7 @@ final class LoneMachine implements ProtocolContext {
     }
 
     @Override
-    public Frame frame() {
+    public Frame newFrame() {
         return frame.clear().putByte(0).putInt(1);
     }
 

@@ -91,7 +91,7 @@ abstract class MachineClauses extends ProtocolSuite {
     protected void a_full_window_is_said_in_time_and_opens_again() {
         LoneMachine lone = new LoneMachine(factory(), 2);
         int accepted = 0;
-        while (lone.machine().accepts() && accepted < 100_000) {
+        while (lone.machine().canSubmit() && accepted < 100_000) {
             lone.submit(20_000, Delivery.ATOMIC);
             accepted++;
         }
@@ -218,7 +218,7 @@ abstract class MachineClauses extends ProtocolSuite {
         LoneMachine lone = new LoneMachine(factory(), 2);
         boolean refused = false;
         try {
-            lone.machine().frame(lone.peer(1), org.consort.spi.Slab.of(ByteBuffer.allocate(4)), 4, 0, 1);
+            lone.machine().onFrame(lone.peer(1), org.consort.spi.Slab.of(ByteBuffer.allocate(4)), 4, 0, 1);
         } catch (MalformedException e) {
             refused = true;
         }

@@ -229,7 +229,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
     }
 
     private void burstEnd() {
-        call("burstEnd", () -> machine.burstEnd(now()));
+        call("flush", () -> machine.flush(now()));
     }
 
     private void arm() {
@@ -256,7 +256,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
     private void onTimer(long alarm) {
         if (alarm == alarms) {
             armedAt = Long.MAX_VALUE;
-            call("deadline", () -> machine.deadline(now()));
+            call("onDeadline", () -> machine.onDeadline(now()));
         }
     }
 
@@ -276,7 +276,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
         int at = frame.offset() + HEADER;
         int length = frame.length() - HEADER;
         if (frame.slab().bytes().getInt(frame.offset()) == epoch) {
-            call("frame from " + from, () -> machine.frame(from, frame.slab(), at, length, now()));
+            call("frame from " + from, () -> machine.onFrame(from, frame.slab(), at, length, now()));
         }
         sim.network().done(frame);
     }
@@ -284,7 +284,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
     void forged(MemberId from, Slab slab, int length) {
         call("forged frame", () -> {
             try {
-                machine.frame(from, slab, 0, length, now());
+                machine.onFrame(from, slab, 0, length, now());
             } catch (MalformedException e) {
                 sim.trace(() -> id + " refused a forged frame: " + e.getMessage());
             }
@@ -327,7 +327,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
     }
 
     @Override
-    public Frame frame() {
+    public Frame newFrame() {
         return frame.clear().putByte(0).putInt((int) epoch);
     }
 
@@ -369,7 +369,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
     }
 
     @Override
-    public boolean leavesOut(Collection<MemberId> members) {
+    public boolean recordExclusion(Collection<MemberId> members) {
         leftOut.addAll(members);
         return true;
     }

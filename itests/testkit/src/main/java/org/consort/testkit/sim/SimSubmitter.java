@@ -94,7 +94,7 @@ final class SimSubmitter {
             return;
         }
         pumping = true;
-        while (!waiting.isEmpty() && host.isMember() && machine.accepts()) {
+        while (!waiting.isEmpty() && host.isMember() && machine.canSubmit()) {
             submit(machine, waiting.remove());
         }
         pumping = false;

@@ -79,7 +79,7 @@ final class Sequencer implements Protocol {
     }
 
     @Override
-    public boolean accepts() {
+    public boolean canSubmit() {
         return own.size() < WINDOW && !stopped;
     }
 
@@ -100,7 +100,7 @@ final class Sequencer implements Protocol {
     }
 
     @Override
-    public void frame(MemberId from, Slab slab, int offset, int length, long now) {
+    public void onFrame(MemberId from, Slab slab, int offset, int length, long now) {
         ByteBuffer in = slab.slice(offset, length).order(ByteOrder.LITTLE_ENDIAN);
         try {
             MessageKind kind = MessageKind.of(in.get());
@@ -317,7 +317,7 @@ final class Sequencer implements Protocol {
 
     Frame send(MemberId to, MessageKind kind, long line, long number) {
         receiver = Optional.of(to);
-        open = context.frame().putByte(kind.ordinal()).putLong(line).putLong(number);
+        open = context.newFrame().putByte(kind.ordinal()).putLong(line).putLong(number);
         return open;
     }
 
@@ -363,7 +363,7 @@ final class Sequencer implements Protocol {
     }
 
     @Override
-    public void deadline(long now) {
+    public void onDeadline(long now) {
         if (now >= resendAt) {
             resend(now);
         }
@@ -378,7 +378,7 @@ final class Sequencer implements Protocol {
     }
 
     @Override
-    public void burstEnd(long now) {}
+    public void flush(long now) {}
 
     @Override
     public List<Block> stop() {

@@ -392,7 +392,7 @@ final class ViewChange {
         List<MemberId> leftOut = others().stream()
                 .filter(id -> isOut(id) || !next.orElseThrow().view().contains(id))
                 .toList();
-        if (!machine.context.leavesOut(leftOut)) {
+        if (!machine.context.recordExclusion(leftOut)) {
             // The coordinator begins another ballot.
             return;
         }

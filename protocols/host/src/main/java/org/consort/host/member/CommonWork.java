@@ -75,7 +75,7 @@ final class CommonWork implements DutyCycle.Work {
                 wasWindowFull = parts.submissions.hasWaiting() && !protocolAccepts();
             }
             parts.reads.ask(now);
-            parts.epochs.burstEnd(now);
+            parts.epochs.flush(now);
         } while (parts.epochs.isEnding());
         parts.storage.burstEnd(parts.state, now);
         if (wasWindowFull) {
@@ -101,7 +101,7 @@ final class CommonWork implements DutyCycle.Work {
 
     private boolean protocolAccepts() {
         Protocol protocol = parts.epochs.protocolOrNull();
-        return protocol != null && protocol.accepts();
+        return protocol != null && protocol.canSubmit();
     }
 
     @Override
@@ -114,7 +114,7 @@ final class CommonWork implements DutyCycle.Work {
 
     @Override
     public void deadline(long now) {
-        parts.epochs.deadline(now);
+        parts.epochs.onDeadline(now);
         parts.models.deadline(now);
         parts.pacer.deadline();
         parts.direct.deadline(now);

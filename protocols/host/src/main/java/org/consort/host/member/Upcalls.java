@@ -147,8 +147,8 @@ final class Upcalls implements Parts.Calls {
     }
 
     @Override
-    public boolean leavesOut(Collection<MemberId> members) {
-        return parts().crashReports.leavesOut(members);
+    public boolean recordExclusion(Collection<MemberId> members) {
+        return parts().crashReports.recordExclusion(members);
     }
 
     @Override

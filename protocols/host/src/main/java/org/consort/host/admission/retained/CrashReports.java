@@ -411,8 +411,8 @@ public final class CrashReports implements MembershipListener {
         }
     }
 
-    /** See {@link org.consort.spi.protocol.ProtocolContext#leavesOut}. */
-    public boolean leavesOut(Collection<MemberId> members) {
+    /** See {@link org.consort.spi.protocol.ProtocolContext#recordExclusion}. */
+    public boolean recordExclusion(Collection<MemberId> members) {
         if (leftOut.addAll(members)) {
             write();
         }

@@ -176,7 +176,7 @@ public final class OfflineLog {
         }
 
         @Override
-        public Frame frame() {
+        public Frame newFrame() {
             return new Frame();
         }
 

@@ -58,8 +58,8 @@ public interface EpochListener {
     /** See {@link ProtocolContext#bypassed}. */
     default void bypassed(List<MemberId> members) {}
 
-    /** See {@link ProtocolContext#leavesOut}. */
-    default boolean leavesOut(Collection<MemberId> members) {
+    /** See {@link ProtocolContext#recordExclusion}. */
+    default boolean recordExclusion(Collection<MemberId> members) {
         return true;
     }
 

@@ -88,7 +88,7 @@ public final class Epochs {
                     filled == frame
                             && filled.length() >= FrameKind.HEADER
                             && filled.fields().getInt(1) == (int) number,
-                    "a frame of epoch %d that did not come from ProtocolContext.frame(), %d bytes: do not"
+                    "a frame of epoch %d that did not come from ProtocolContext.newFrame(), %d bytes: do not"
                             + " clear it",
                     number,
                     filled.length());
@@ -96,7 +96,7 @@ public final class Epochs {
         }
 
         @Override
-        public Frame frame() {
+        public Frame newFrame() {
             return frame.clear().putByte(FrameKind.PROTOCOL).putInt((int) number);
         }
 
@@ -193,8 +193,8 @@ public final class Epochs {
         }
 
         @Override
-        public boolean leavesOut(Collection<MemberId> members) {
-            return ended || listener.leavesOut(members);
+        public boolean recordExclusion(Collection<MemberId> members) {
+            return ended || listener.recordExclusion(members);
         }
 
         @Override
@@ -495,31 +495,31 @@ public final class Epochs {
     }
 
     /** Ends the burst in all instances. */
-    public void burstEnd(long nowNanos) {
+    public void flush(long nowNanos) {
         closeDropped();
         for (Epoch old : retired) {
-            old.protocol().burstEnd(nowNanos);
+            old.protocol().flush(nowNanos);
         }
         Epoch now = current;
         if (now != null) {
-            now.protocol().burstEnd(nowNanos);
+            now.protocol().flush(nowNanos);
         }
     }
 
     /** Calls the deadlines that are due. */
-    public void deadline(long nowNanos) {
+    public void onDeadline(long nowNanos) {
         for (Epoch old : retired) {
             if (old.protocol().nextDeadlineNanos() <= nowNanos) {
-                old.protocol().deadline(nowNanos);
+                old.protocol().onDeadline(nowNanos);
             }
         }
         Epoch now = current;
         if (now != null && now.protocol().nextDeadlineNanos() <= nowNanos) {
-            now.protocol().deadline(nowNanos);
+            now.protocol().onDeadline(nowNanos);
         }
     }
 
-    /** When {@link #deadline} is to be called. */
+    /** When {@link #onDeadline} is to be called. */
     public long nextDeadlineNanos() {
         Epoch now = current;
         long next = now == null ? Long.MAX_VALUE : now.protocol().nextDeadlineNanos();

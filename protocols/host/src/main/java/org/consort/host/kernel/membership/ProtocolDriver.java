@@ -68,7 +68,7 @@ public final class ProtocolDriver implements MembershipListener {
         Protocol protocol = epochs.protocolFor(frame);
         boolean waits = protocol instanceof ProtocolStandIn.Instance;
         if (protocol != null && !waits) {
-            protocol.frame(frame.from(), slab, offset, length, context.now());
+            protocol.onFrame(frame.from(), slab, offset, length, context.now());
         } else if (context.isServing()
                 && (waits || !epochs.hasBegun(frame.epoch()))
                 && !early.add(frame, slab, offset, length)) {
@@ -170,7 +170,7 @@ public final class ProtocolDriver implements MembershipListener {
         int blockBytes = protocol.blockBytes();
         submissions.blockBytes(blockBytes);
         for (Delivery level : LEVELS) {
-            while (protocol.accepts()) {
+            while (protocol.canSubmit()) {
                 // A joiner gets only the log, so other messages are not limited.
                 boolean isLogged = level == Delivery.ATOMIC;
                 int maxBytes = Math.min(blockBytes, isLogged ? pacer.allowedBytes(now) : Block.LIMIT_BYTES);

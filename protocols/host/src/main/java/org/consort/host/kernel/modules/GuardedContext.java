@@ -40,8 +40,8 @@ record GuardedContext(DurableContext host, ProtocolFactory factory, ProtocolGuar
     }
 
     @Override
-    public Frame frame() {
-        return host.frame();
+    public Frame newFrame() {
+        return host.newFrame();
     }
 
     @Override
@@ -80,10 +80,10 @@ record GuardedContext(DurableContext host, ProtocolFactory factory, ProtocolGuar
     }
 
     @Override
-    public boolean leavesOut(Collection<MemberId> members) {
+    public boolean recordExclusion(Collection<MemberId> members) {
         guard.exit();
         try {
-            return host.leavesOut(members);
+            return host.recordExclusion(members);
         } finally {
             guard.reenter(factory);
         }

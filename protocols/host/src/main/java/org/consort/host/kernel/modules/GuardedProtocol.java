@@ -111,10 +111,10 @@ public final class GuardedProtocol implements DurableProtocol {
     }
 
     @Override
-    public boolean accepts() {
+    public boolean canSubmit() {
         guard.enter(factory);
         try {
-            return protocol.accepts();
+            return protocol.canSubmit();
         } catch (Exception | Error e) {
             report(e);
             throw e;
@@ -150,10 +150,10 @@ public final class GuardedProtocol implements DurableProtocol {
     }
 
     @Override
-    public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
+    public void onFrame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
         guard.enter(factory);
         try {
-            protocol.frame(from, slab, offset, length, nowNanos);
+            protocol.onFrame(from, slab, offset, length, nowNanos);
         } catch (MalformedException e) {
             throw e;
         } catch (Exception | Error e) {
@@ -260,8 +260,8 @@ public final class GuardedProtocol implements DurableProtocol {
     }
 
     @Override
-    public void deadline(long nowNanos) {
-        run(() -> protocol.deadline(nowNanos));
+    public void onDeadline(long nowNanos) {
+        run(() -> protocol.onDeadline(nowNanos));
     }
 
     @Override
@@ -278,11 +278,11 @@ public final class GuardedProtocol implements DurableProtocol {
     }
 
     @Override
-    public void burstEnd(long nowNanos) {
+    public void flush(long nowNanos) {
         guard.enter(factory);
         try {
 
-            protocol.burstEnd(nowNanos);
+            protocol.flush(nowNanos);
         } catch (Exception | Error e) {
             report(e);
             throw e;

@@ -61,7 +61,7 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
         }
 
         @Override
-        public boolean accepts() {
+        public boolean canSubmit() {
             return false;
         }
 
@@ -71,7 +71,7 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
         }
 
         @Override
-        public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {}
+        public void onFrame(MemberId from, Slab slab, int offset, int length, long nowNanos) {}
 
         @Override
         public void linkUp(MemberId peer, long nowNanos) {}
@@ -129,7 +129,7 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
         public void changeVoters(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {}
 
         @Override
-        public void deadline(long nowNanos) {}
+        public void onDeadline(long nowNanos) {}
 
         @Override
         public long nextDeadlineNanos() {
@@ -137,7 +137,7 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
         }
 
         @Override
-        public void burstEnd(long nowNanos) {}
+        public void flush(long nowNanos) {}
 
         @Override
         public List<Block> stop() {

@@ -125,7 +125,7 @@ class EpochsTest {
         submit("end");
         submit("late");
         submit("later");
-        log.epochs.burstEnd(0);
+        log.epochs.flush(0);
         assertEquals(List.of("1:2:one", "1:3:end"), log.delivered);
         assertTrue(log.epochs.isEnding());
 
@@ -134,7 +134,7 @@ class EpochsTest {
         assertFalse(log.epochs.isEnding());
         assertEquals(2, log.epochs.number());
         submit("new");
-        log.epochs.burstEnd(0);
+        log.epochs.flush(0);
 
         assertEquals(List.of("1:2:one", "1:3:end", "2:4:late", "2:5:later", "2:6:pending", "2:7:new"), log.delivered);
     }
