@@ -1,5 +1,6 @@
 package org.consort.architecture;
 
+import static java.util.Comparator.comparing;
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -41,13 +42,14 @@ class HostStructureTest {
                     ".kernel.models",
                     ".kernel.membership",
                     ".direct",
-                    ".admission.policy",
-                    ".admission.transfer",
+                    ".retained",
                     ".durable.storage",
-                    ".admission.retained",
-                    ".admission.discovery",
                     ".durable.backup",
                     ".durable.recovery",
+                    ".admission.policy",
+                    ".admission.transfer",
+                    ".admission.copies",
+                    ".admission.discovery",
                     ".admission.join",
                     ".admission.merge",
                     ".change.stack",
@@ -81,6 +83,16 @@ class HostStructureTest {
     @Test
     void a_package_uses_only_packages_below_it() {
         assertEquals(Set.of(), Dependencies.upwards(host, LAYERS));
+    }
+
+    /** Otherwise two folders could use each other, although their packages are layered. */
+    @Test
+    void the_packages_of_a_folder_are_adjacent_layers() {
+        List<String> folders = LAYERS.stream()
+                .map(layer -> layer.substring(HOST.length()).replaceFirst("^(\\.[a-z]+)\\..*", "$1"))
+                .toList();
+
+        assertEquals(folders.stream().sorted(comparing(folders::indexOf)).toList(), folders);
     }
 
     @Test

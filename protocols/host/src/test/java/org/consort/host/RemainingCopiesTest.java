@@ -9,7 +9,7 @@ import java.util.Set;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
-import org.consort.host.admission.retained.RemainingCopies;
+import org.consort.host.admission.copies.RemainingCopies;
 import org.consort.host.base.wire.JoinRequest;
 import org.consort.host.base.wire.LogPosition;
 import org.consort.host.base.wire.StateCopy;

@@ -18,7 +18,7 @@ import org.consort.Receipt;
 import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.VoterId;
-import org.consort.host.admission.retained.RemainingCopies;
+import org.consort.host.admission.copies.RemainingCopies;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.network.TransportAddress;
 import org.consort.host.change.update.BundleUpdates;

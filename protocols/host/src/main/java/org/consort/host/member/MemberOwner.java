@@ -6,10 +6,10 @@ import java.util.function.Consumer;
 import org.consort.DirectMessage;
 import org.consort.Group;
 import org.consort.host.admission.policy.MemberEnd;
-import org.consort.host.admission.retained.RetainedState;
 import org.consort.host.durable.backup.StateRescue;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.models.GroupModels;
+import org.consort.host.retained.RetainedState;
 
 /** The group that outlives its members. */
 public interface MemberOwner {

@@ -3,15 +3,14 @@ package org.consort.host.member;
 import java.util.Collection;
 import java.util.Optional;
 import org.consort.MemberId;
+import org.consort.host.admission.copies.CrashReports;
+import org.consort.host.admission.copies.RemainingCopies;
 import org.consort.host.admission.discovery.GroupSearch;
 import org.consort.host.admission.join.AdmissionPolicy;
 import org.consort.host.admission.join.Joiner;
 import org.consort.host.admission.join.LogRetention;
 import org.consort.host.admission.join.Sponsor;
 import org.consort.host.admission.merge.PartitionMerge;
-import org.consort.host.admission.retained.CrashReports;
-import org.consort.host.admission.retained.RemainingCopies;
-import org.consort.host.admission.retained.RetainedState;
 import org.consort.host.base.metrics.ForceAdvice;
 import org.consort.host.base.metrics.PauseMeter;
 import org.consort.host.base.network.NetworkPath;
@@ -51,6 +50,7 @@ import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.state.MissingMembers;
 import org.consort.host.kernel.submission.SubmissionPacer;
 import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.host.retained.RetainedState;
 
 /**
  * The parts that a member needs in more than one {@link Role}, created from the bottom up. A part calls only parts that

@@ -1,6 +1,6 @@
 package org.consort.host.member;
 
-import org.consort.host.admission.retained.RemainingCopies;
+import org.consort.host.admission.copies.RemainingCopies;
 
 /** Gives tests in other packages the parts that a member does not publish. */
 public final class MemberParts {

@@ -11,7 +11,6 @@ import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.StackChangeResult;
 import org.consort.host.admission.discovery.GroupSearch;
-import org.consort.host.admission.retained.RetainedState;
 import org.consort.host.base.metrics.ForceAdvice;
 import org.consort.host.durable.recovery.TransportRedirect;
 import org.consort.host.kernel.context.End;
@@ -21,6 +20,7 @@ import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.host.retained.RetainedState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

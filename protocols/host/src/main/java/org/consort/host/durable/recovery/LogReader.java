@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.consort.Group.Condition.Kind;
-import org.consort.host.admission.retained.RetainedState;
 import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.runtime.DiskInUseException;
 import org.consort.host.base.wire.UnknownFormatException;
@@ -20,6 +19,7 @@ import org.consort.host.durable.storage.SnapshotFile;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.retained.RetainedState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

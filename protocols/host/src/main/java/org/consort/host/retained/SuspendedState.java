@@ -1,4 +1,4 @@
-package org.consort.host.admission.retained;
+package org.consort.host.retained;
 
 import java.io.IOException;
 import java.util.ArrayList;

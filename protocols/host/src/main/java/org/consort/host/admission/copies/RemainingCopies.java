@@ -1,4 +1,4 @@
-package org.consort.host.admission.retained;
+package org.consort.host.admission.copies;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -22,6 +22,7 @@ import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.membership.PeerLinks;
 import org.consort.host.kernel.membership.PeerSummary;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.host.retained.RetainedState;
 
 /**
  * Lets a blocked in-memory group continue automatically when the reachable members have all remaining copies of its
