@@ -256,7 +256,7 @@ paths:
         - name: after
           in: query
           description: >
-            Resume after the event with this receipt and the line of its view, as EPOCH:INDEX:LINE. Browsers send it automatically as Last-Event-ID.
+            Resume after the event with this receipt and the timeline of its view, as EPOCH:INDEX:TIMELINE. Browsers send it automatically as Last-Event-ID.
             0:0 asks for all events.
           schema: { type: string, pattern: "^(0:0|[0-9]+:[0-9]+:[0-9a-f]{1,16})$" }
       responses:
@@ -1640,12 +1640,12 @@ components:
       pattern: "^[0-9a-f]+$"
     View:
       type: object
-      required: [number, index, line, policy, members]
+      required: [number, index, timeline, policy, members]
       additionalProperties: false
       properties:
         number: { type: integer }
         index: { type: integer, description: "The view's index in the log" }
-        line: { $ref: "#/components/schemas/Hex", description: "Identifies the unbroken history that the view belongs to" }
+        timeline: { $ref: "#/components/schemas/Hex", description: "Identifies the unbroken history that the view belongs to" }
         policy: { enum: [MAJORITY, LAST_SURVIVOR, STATIC] }
         members:
           type: array
@@ -1782,9 +1782,9 @@ components:
             state: this node's state changed. quiet: there were no events for ten seconds. compacted: events are missing here.
         receipt: { $ref: "#/components/schemas/Receipt" }
         group: { $ref: "#/components/schemas/Group", description: "For begin events" }
-        number: { type: integer, description: "For view events, as are index, line, policy and members" }
+        number: { type: integer, description: "For view events, as are index, timeline, policy and members" }
         index: { type: integer }
-        line: { $ref: "#/components/schemas/Hex" }
+        timeline: { $ref: "#/components/schemas/Hex" }
         policy: { type: string }
         members: { type: array, items: { type: string } }
         joined: { type: array, items: { type: string }, description: "For view events, the new members" }

@@ -223,7 +223,7 @@ public final class Counters implements BundleActivator {
         try {
             long count = counts.getOrDefault(name, 0L);
             if (delta > 0) {
-                counts.fencedBy(lock.lease()).put(name, count + delta);
+                counts.fencedBy(lock.grant()).put(name, count + delta);
             }
             return count;
         } finally {

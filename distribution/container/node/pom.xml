@@ -66,7 +66,7 @@
           <bnd combine.self="override"><![CDATA[
 -noextraheaders: true
 -reproducible: true
-# A second node in the same container would found the groups again, without their state.
+# A second node in the same container would bootstrap the groups again, without their state.
 Bundle-SymbolicName: consort-node;singleton:=true
 Import-Package: !org.jspecify.*, org.osgi.service.metatype;resolution:=optional, *
 DynamicImport-Package: org.osgi.service.metatype;version="[1.4,2)"

@@ -15,7 +15,7 @@ data:
       transports.tcp.bind: ${POD_IP}
       group:
         seeds: dns:shop-members:7800
-        found.quorum: 2
+        bootstrap.quorum: 2
         policy: last-survivor
         security: encrypted
         security.secrets: /run/secrets/shop/group
@@ -69,7 +69,7 @@ metadata:
   name: shop
   labels: {app.kubernetes.io/name: shop}
 spec:
-  # Keep found.quorum above half of this number.
+  # Keep bootstrap.quorum above half of this number.
   replicas: 3
   strategy:
     # An old pod stops only when a new one has the data.

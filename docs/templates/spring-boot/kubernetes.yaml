@@ -16,10 +16,10 @@ data:
       transports.tcp.bind: ${POD_IP}
       group:
         seeds: dns:shop-members:7800
-        found.quorum: 3
+        bootstrap.quorum: 3
         protocol: quorum
         quorum.storage: durable
-        # The voters. The group is founded only when each of them has answered that it has no log.
+        # The voters. The group is bootstrapped only when each of them has answered that it has no log.
         policy: static
         static.members: shop-0,shop-1,shop-2
         security: encrypted

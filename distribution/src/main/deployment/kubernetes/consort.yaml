@@ -19,8 +19,8 @@ data:
     name = main
     # All pods of the service, from DNS.
     seeds = dns:consort:7800
-    # More than half of 'replicas'. This many nodes have to find each other before they found the group.
-    found.quorum = 2
+    # More than half of 'replicas'. This many nodes have to find each other before they bootstrap the group.
+    bootstrap.quorum = 2
     security = encrypted
     # The mounted file, so that a change of the Secret needs no restart.
     security.secrets = /run/secrets/consort/group

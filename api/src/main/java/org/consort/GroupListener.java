@@ -29,8 +29,9 @@ public interface GroupListener {
 
     /**
      * The next messages do not continue the earlier ones. Either this node has skipped a part of the log, because it
-     * has received the group's state or has read a snapshot, or it now follows another {@linkplain View#line line} of
-     * the group's history. A listener that derives data from messages has to get that data again by other means.
+     * has received the group's state or has read a snapshot, or it now follows another {@linkplain View#timeline
+     * timeline} of the group's history. A listener that derives data from messages has to get that data again by other
+     * means.
      *
      * <p>Called after the last message before the gap, and before the first message or view after it. A node's first
      * join usually begins with a gap, and a join that restarts can have several. Between two calls, a listener gets
@@ -39,7 +40,7 @@ public interface GroupListener {
      *
      * @param afterIndex the log index up to which this node has delivered messages; 0 if it has delivered none
      * @param toIndex the log index after which it continues. The skipped entries need not include a message. In another
-     *     line, this index can be lower than {@code afterIndex}
+     *     timeline, this index can be lower than {@code afterIndex}
      */
     default void onGap(long afterIndex, long toIndex) {}
 

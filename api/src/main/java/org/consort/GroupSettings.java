@@ -9,8 +9,8 @@ import java.util.Map;
  * {@code docs/reference/configuration.md}.
  *
  * @param name the group's name
- * @param protocol type of the protocol that a founder starts with; a joiner adopts the group's
- * @param transport name of the transport that a founder starts with; a joiner adopts the group's
+ * @param protocol type of the protocol that a bootstrap node starts with; a joiner adopts the group's
+ * @param transport name of the transport that a bootstrap node starts with; a joiner adopts the group's
  * @param seeds addresses where the node looks for the group, in the transport's format; its own address may be among
  *     them. An address on a different transport is prefixed with that transport's name, as in
  *     {@code main@127.0.0.1:7800}

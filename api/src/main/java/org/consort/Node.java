@@ -26,8 +26,9 @@ public interface Node extends AutoCloseable {
     String name();
 
     /**
-     * Joins a group, which it finds through the seeds. The node founds the group if there are no seeds, or if it is the
-     * first of them and knows that none of the others is in the group. Returns immediately; see {@link Group#joined()}.
+     * Joins a group, which it finds through the seeds. The node bootstraps the group if there are no seeds, or if it is
+     * the first of them and knows that none of the others is in the group. Returns immediately; see
+     * {@link Group#joined()}.
      *
      * @param models the caller's own models for this group, in addition to those that are installed; every member of a
      *     group must have the same ones

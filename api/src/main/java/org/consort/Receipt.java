@@ -1,9 +1,9 @@
 package org.consort;
 
 /**
- * The position of an operation in the log. Within one {@linkplain View#line line} of a group, a later operation has a
- * greater receipt. A group that is founded again starts a new log, so store a receipt together with its line. The
- * database's revisions and fencing tokens need none.
+ * The position of an operation in the log. Within one {@linkplain View#timeline timeline} of a group, a later operation
+ * has a greater receipt. A group that is bootstrapped again starts a new log, so store a receipt together with its
+ * timeline. The database's revisions and fencing tokens need none.
  *
  * @param epoch the epoch that ordered the operation
  * @param index index of its entry

@@ -11,8 +11,8 @@ package org.consort;
 public record VersionLevel(String module, int level, int installed) {
 
     /**
-     * The level of a model that was installed after the group was founded. It accepts no entries until the levels are
-     * raised.
+     * The level of a model that was installed after the group was bootstrapped. It accepts no entries until the levels
+     * are raised.
      */
     public static final int NONE = -1;
 }

@@ -6,22 +6,22 @@ import java.util.Optional;
 /**
  * The agreed list of a group's members at one point in its log. A view is itself an entry of the log.
  *
- * <p>Two members that install a view with the same {@code line} and {@code number} install the same view, after the
+ * <p>Two members that install a view with the same {@code timeline} and {@code number} install the same view, after the
  * same deliveries.
  *
- * @param line identifies the continuous history that this view belongs to. A new one is chosen when the group is
- *     founded, and again when a part of the group continues under {@link Policy#LAST_SURVIVOR} or by force, so two
- *     parts never have the same line by accident. Its upper bits count how often the group was forced, see
+ * @param timeline identifies the continuous history that this view belongs to. A new one is chosen when the group is
+ *     bootstrapped, and again when a part of the group continues under {@link Policy#LAST_SURVIVOR} or by force, so two
+ *     parts never have the same timeline by accident. Its upper bits count how often the group was forced, see
  *     {@link #forces}
- * @param number 1 for the founder's view, and incremented for each later view
+ * @param number 1 for the bootstrap node's view, and incremented for each later view
  * @param index index of the view's entry in the log
  * @param policy decides which members may form the next view
  * @param quorumOf names of the configured members under {@link Policy#STATIC}; otherwise empty
- * @param nextOrdinal ordinal of the next joiner; greater than every ordinal that this line has had
+ * @param nextOrdinal ordinal of the next joiner; greater than every ordinal that this timeline has had
  * @param members oldest first; the position of a member is its rank
  */
 public record View(
-        long line,
+        long timeline,
         long number,
         long index,
         Policy policy,
@@ -81,49 +81,51 @@ public record View(
     }
 
     /**
-     * Returns how often the group had been forced when this line began. When two lines meet, the one with the greater
-     * count wins.
+     * Returns how often the group had been forced when this timeline began. When two timelines meet, the one with the
+     * greater count wins.
      */
-    public static int forces(long line) {
-        return (int) (line >>> FORCES_SHIFT);
+    public static int forces(long timeline) {
+        return (int) (timeline >>> FORCES_SHIFT);
     }
 
     /**
-     * The time at which a line began, in milliseconds since 1970. It has no meaning for a side of a partition under
+     * The time at which a timeline began, in milliseconds since 1970. It has no meaning for a side of a partition under
      * {@link Policy#LAST_SURVIVOR}.
      */
-    public static long startMillis(long line) {
-        return (line & DRAWN) >>> Short.SIZE;
+    public static long startMillis(long timeline) {
+        return (timeline & DRAWN) >>> Short.SIZE;
     }
 
     /**
-     * Whether the group was founded, restored, forced or continued from an older copy since it had the given line. It
-     * may then have lost entries, and its line has a {@linkplain #startMillis time}. Under
-     * {@link Policy#LAST_SURVIVOR}, a line that was not forced counts as a side of a partition.
+     * Whether the group was bootstrapped, restored, forced or continued from an older copy since it had the given
+     * timeline. It may then have lost entries, and its timeline has a {@linkplain #startMillis time}. Under
+     * {@link Policy#LAST_SURVIVOR}, a timeline that was not forced counts as a side of a partition.
      *
-     * @param previousLine 0 if there was none
+     * @param previousTimeline 0 if there was none
      */
-    public boolean restartsAfter(long previousLine) {
-        boolean isSide = number > 1 && policy == Policy.LAST_SURVIVOR && forces(line) == forces(previousLine);
-        return previousLine == 0 || line != previousLine && !isSide;
-    }
-
-    /** Returns a new line ID from random bits, with the same force count as the given line. Used by protocols. */
-    public static long siblingLine(long line, long drawn) {
-        return line & ~DRAWN | drawn & DRAWN;
+    public boolean restartsAfter(long previousTimeline) {
+        boolean isSide = number > 1 && policy == Policy.LAST_SURVIVOR && forces(timeline) == forces(previousTimeline);
+        return previousTimeline == 0 || timeline != previousTimeline && !isSide;
     }
 
     /**
-     * Returns a new line ID from random bits, with a force count one greater than that of the given line. Used by the
-     * host.
-     *
-     * @throws IllegalStateException if the force count would overflow; the group must then be founded again
+     * Returns a new timeline ID from random bits, with the same force count as the given timeline. Used by protocols.
      */
-    public static long forcedLine(long line, long drawn) {
-        if (forces(line) == forces(~0L)) {
-            throw new IllegalStateException("a line can be forced at most " + forces(line) + " times");
+    public static long siblingTimeline(long timeline, long drawn) {
+        return timeline & ~DRAWN | drawn & DRAWN;
+    }
+
+    /**
+     * Returns a new timeline ID from random bits, with a force count one greater than that of the given timeline. Used
+     * by the host.
+     *
+     * @throws IllegalStateException if the force count would overflow; the group must then be bootstrapped again
+     */
+    public static long forcedTimeline(long timeline, long drawn) {
+        if (forces(timeline) == forces(~0L)) {
+            throw new IllegalStateException("a timeline can be forced at most " + forces(timeline) + " times");
         }
-        return siblingLine(line + (1L << FORCES_SHIFT), drawn);
+        return siblingTimeline(timeline + (1L << FORCES_SHIFT), drawn);
     }
 
     /**

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- No feature configures a group: with a default one, every new node would found a group of its own. -->
+<!-- No feature configures a group: with a default one, every new node would bootstrap a group of its own. -->
 <features name="consort-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
   <feature name="consort" version="${project.version}" description="The host, the ring and quorum protocols, TCP, all models and the objects">
     <feature>scr</feature>

@@ -181,9 +181,9 @@ public interface Database {
 
     /**
      * The number that is added to a log position to make a revision or a fencing token. It is 4,096 times the time in
-     * milliseconds at which the group was founded or last forced. So both keep rising even if the group loses its
-     * state, unless the next founder's clock is behind by about the old group's age. Returns 0 before this node has
-     * joined.
+     * milliseconds at which the group was bootstrapped or last forced. So both keep rising even if the group loses its
+     * state, unless the next bootstrap node's clock is behind by about the old group's age. Returns 0 before this node
+     * has joined.
      */
     long tokenBase();
 

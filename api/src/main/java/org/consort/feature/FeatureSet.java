@@ -8,8 +8,8 @@ import org.consort.Member;
 /**
  * All features of a group.
  *
- * @param revision grows with each committed deployment. After the group is founded or forced, it continues from that
- *     time in milliseconds, so the greatest revision on any disk is the latest
+ * @param revision grows with each committed deployment. After the group is bootstrapped or forced, it continues from
+ *     that time in milliseconds, so the greatest revision on any disk is the latest
  * @param features sorted by name
  */
 public record FeatureSet(long revision, List<FeatureDefinition> features) {

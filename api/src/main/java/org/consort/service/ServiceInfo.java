@@ -10,7 +10,7 @@ import org.consort.MemberId;
  * @param name its name
  * @param algorithm name of its data replication algorithm
  * @param interfaces names of its interfaces
- * @param generation the index at which it was founded; changes if it is founded again
+ * @param generation the index at which it was bootstrapped; changes if it is bootstrapped again
  * @param replicas the members that have an object: first those that serve, longest-serving first
  * @param calls number of calls that this member has seen
  * @param mismatches how often a replica was ejected because its results differed, as far as this member has seen

@@ -47,7 +47,7 @@ public final class PendingCallers<T> {
     }
 
     private static boolean mayHaveSplit(View last, View next) {
-        return last.line() != next.line()
+        return last.timeline() != next.timeline()
                 || next.policy() == View.Policy.LAST_SURVIVOR
                         && !last.members().stream().allMatch(member -> next.contains(member.id()));
     }

@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PendingCallersTest {
 
-    private static View view(long line, View.Policy policy, int size) {
+    private static View view(long timeline, View.Policy policy, int size) {
         List<Member> members = IntStream.range(0, size)
                 .mapToObj(i -> new Member(i, new MemberId("m" + i, 1), Map.of(), Map.of()))
                 .toList();
-        return new View(line, 1, 1, policy, List.of(), size, members);
+        return new View(timeline, 1, 1, policy, List.of(), size, members);
     }
 
     @ParameterizedTest
@@ -29,12 +29,12 @@ class PendingCallersTest {
         "LAST_SURVIVOR, 1, 2, true"
     })
     void a_refusal_is_uncertain_only_if_the_group_may_have_split_after_the_submission(
-            View.Policy policy, long nextLine, int nextSize, boolean isUnknown) {
+            View.Policy policy, long nextTimeline, int nextSize, boolean isUnknown) {
         PendingCallers<String> callers = new PendingCallers<>();
         Outcome.NotExecuted<String> refusal = new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "too many");
         callers.viewChanged(view(1, policy, 3));
         long before = callers.add("before");
-        callers.viewChanged(view(nextLine, policy, nextSize));
+        callers.viewChanged(view(nextTimeline, policy, nextSize));
         long after = callers.add("after");
 
         assertEquals(isUnknown, callers.refused(before, refusal) instanceof Outcome.Unknown);

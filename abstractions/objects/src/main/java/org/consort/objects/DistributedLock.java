@@ -13,7 +13,7 @@ import org.consort.database.LockRequest;
 
 /**
  * A lock across all members of a group, whose holder may still believe that it owns the lock after it was paused past
- * its {@link Lease}. The group grants the lock to one owner at a time, and rejects the
+ * its {@link Grant}. The group grants the lock to one owner at a time, and rejects the
  * {@linkplain DistributedMap#fencedBy fenced} writes of an earlier owner. Give the {@link #fencingToken} to other
  * resources, so that they can do the same.
  *
@@ -33,7 +33,7 @@ import org.consort.database.LockRequest;
  * waiting thread, but only up to 512 of a member for one lock, and fewer if many wait for other locks or the group has
  * more than eight members. Further threads queue on their member, and ask the group in the order of their calls.
  *
- * <p>After the lease is lost, {@link #unlock} and attempts to lock again throw {@link LockLostException}, until the
+ * <p>After the grant is lost, {@link #unlock} and attempts to lock again throw {@link LockLostException}, until the
  * thread has unlocked as often as it had locked. The {@linkplain org.consort.objects package} describes threads,
  * timeouts and other errors.
  */
@@ -47,7 +47,7 @@ public final class DistributedLock implements Lock {
 
     private record Id(Group group, Key key, boolean isExclusive) {}
 
-    private record Holding(Lease lease, long count) {}
+    private record Holding(Grant grant, long count) {}
 
     DistributedLock(Group group, String name, boolean isExclusive) {
         this.table = Table.of(group, "objects.locks");
@@ -88,23 +88,23 @@ public final class DistributedLock implements Lock {
                 .isPresent();
     }
 
-    private Optional<Lease> acquire(Deadline deadline) {
+    private Optional<Grant> acquire(Deadline deadline) {
         Holding held = HELD.get().get(id);
         if (held != null) {
-            throwIfLost(held.lease());
-            HELD.get().put(id, new Holding(held.lease(), held.count() + 1));
-            return Optional.of(held.lease());
+            throwIfLost(held.grant());
+            HELD.get().put(id, new Holding(held.grant(), held.count() + 1));
+            return Optional.of(held.grant());
         }
         LockRequest request = request();
-        Lease.Target target = new Lease.Target(table, toString(), request, table.database()::unlock);
+        Grant.Target target = new Grant.Target(table, toString(), request, table.database()::unlock);
         // The other threads of this node wait for a writer, so the writer must not wait behind them for the read lock.
-        Optional<Lease> lease =
-                request.heldLock().isPresent() ? Lease.acquire(target, deadline) : acquireInTurn(target, deadline);
-        lease.ifPresent(granted -> HELD.get().put(id, new Holding(granted, 1)));
-        return lease;
+        Optional<Grant> grant =
+                request.heldLock().isPresent() ? Grant.acquire(target, deadline) : acquireInTurn(target, deadline);
+        grant.ifPresent(granted -> HELD.get().put(id, new Holding(granted, 1)));
+        return grant;
     }
 
-    private Optional<Lease> acquireInTurn(Lease.Target target, Deadline deadline) {
+    private Optional<Grant> acquireInTurn(Grant.Target target, Deadline deadline) {
         Threads.checkMayWait();
         Session session = table.session();
         CompletableFuture<Void> admitted = new CompletableFuture<>();
@@ -112,7 +112,7 @@ public final class DistributedLock implements Lock {
             session.lockQueues().add(id.key(), admitted);
             // A short timeout may end in the queue, although the lock is free. That attempt does not wait.
             return session.await(admitted, deadline) || !deadline.withGrace().isOver()
-                    ? Lease.acquire(target, deadline)
+                    ? Grant.acquire(target, deadline)
                     : Optional.empty();
         } finally {
             session.lockQueues().remove(id.key(), admitted);
@@ -129,52 +129,53 @@ public final class DistributedLock implements Lock {
             throw new IllegalStateException("this thread holds the read lock '" + id.key()
                     + "', so it would wait forever for the write lock: unlock the read lock first");
         }
-        throwIfLost(other.lease());
+        throwIfLost(other.grant());
         return LockRequest.shared(table.name(), id.key())
-                .sameOwnerAs(other.lease().handle());
+                .sameOwnerAs(other.grant().handle());
     }
 
     /**
      * Releases the lock, once it is called as often as the thread has locked. Waits until others can acquire the lock.
-     * If the group does not answer within the time of a lease, the release continues in the background.
+     * If the group does not answer within three quarters of the suspicion timeout, the release continues in the
+     * background.
      *
-     * @throws LockLostException if this node knows that the lease was lost before this call. The call still counts
+     * @throws LockLostException if this node knows that the grant was lost before this call. The call still counts
      * @throws IllegalMonitorStateException if this thread has not locked it
      */
     @Override
     public void unlock() {
         Holding held = holding();
         if (held.count() > 1) {
-            HELD.get().put(id, new Holding(held.lease(), held.count() - 1));
+            HELD.get().put(id, new Holding(held.grant(), held.count() - 1));
         } else {
             HELD.get().remove(id);
-            held.lease().hold().release();
+            held.grant().hold().release();
         }
-        throwIfLost(held.lease());
+        throwIfLost(held.grant());
     }
 
     /**
-     * The lease under which this thread has locked, even if it is lost by now. Other threads may use it.
+     * The grant under which this thread has locked, even if it is lost by now. Other threads may use it.
      *
      * @throws IllegalMonitorStateException if this thread has not locked it
      */
-    public Lease lease() {
-        return holding().lease();
+    public Grant grant() {
+        return holding().grant();
     }
 
     /**
-     * The {@linkplain Lease#fencingToken fencing token} of this thread's lease. Locking again does not change it.
+     * The {@linkplain Grant#fencingToken fencing token} of this thread's grant. Locking again does not change it.
      *
      * @throws IllegalMonitorStateException if this thread has not locked it
      */
     public long fencingToken() {
-        return lease().fencingToken();
+        return grant().fencingToken();
     }
 
-    /** Whether this thread has locked it, and the lease {@linkplain Lease#isValid is valid}. */
+    /** Whether this thread has locked it, and the grant {@linkplain Grant#isValid is valid}. */
     public boolean isHeldByCurrentThread() {
         Holding held = HELD.get().get(id);
-        return held != null && held.lease().isValid();
+        return held != null && held.grant().isValid();
     }
 
     /** Throws {@link UnsupportedOperationException}. To wait for other members, use a latch, a queue or a listener. */
@@ -193,8 +194,8 @@ public final class DistributedLock implements Lock {
         return held;
     }
 
-    private static void throwIfLost(Lease lease) {
-        lease.hold().loss().ifPresent(why -> {
+    private static void throwIfLost(Grant grant) {
+        grant.hold().loss().ifPresent(why -> {
             throw new LockLostException(why);
         });
     }

@@ -81,7 +81,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     private final Codec<V> values;
     private volatile boolean isKeyTypeChecked;
     private final Optional<Duration> timeToLive;
-    private final Optional<Lease> fence;
+    private final Optional<Grant> fence;
 
     /**
      * Receives the changes of a map from all members, one at a time and in the order of the log.
@@ -108,7 +108,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     }
 
     private DistributedMap(
-            Table table, Codec<K> keys, Codec<V> values, Optional<Duration> timeToLive, Optional<Lease> fence) {
+            Table table, Codec<K> keys, Codec<V> values, Optional<Duration> timeToLive, Optional<Grant> fence) {
         this.table = table;
         this.keys = keys;
         this.values = values;
@@ -154,25 +154,25 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     }
 
     /**
-     * Returns a view of this map whose writes succeed only while the lease is valid and the group has not released it.
+     * Returns a view of this map whose writes succeed only while the grant is valid and the group has not released it.
      * Later ones throw {@link RejectedException} with {@link DatabaseError#STALE_TOKEN}. So no write of a holder is
      * ordered after the grant to the next one.
      *
-     * @throws IllegalArgumentException if the lease is from a group with another name
+     * @throws IllegalArgumentException if the grant is from a group with another name
      */
-    public DistributedMap<K, V> fencedBy(Lease lease) {
-        String groupName = lease.hold().session().group().name();
+    public DistributedMap<K, V> fencedBy(Grant grant) {
+        String groupName = grant.hold().session().group().name();
         if (!groupName.equals(table.session().group().name())) {
             throw new IllegalArgumentException(
-                    "the lease is from group '" + groupName + "': use a lock of the map's own group");
+                    "the grant is from group '" + groupName + "': use a lock of the map's own group");
         }
         // After a partition under last-survivor, the other side may have granted a lock with the same handle.
         Table guarded = new Table(table.session(), table.name(), () -> {
-            if (!lease.isValid()) {
-                throw new RejectedException(DatabaseError.STALE_TOKEN, lease + " was released or lost: lock again");
+            if (!grant.isValid()) {
+                throw new RejectedException(DatabaseError.STALE_TOKEN, grant + " was released or lost: lock again");
             }
         });
-        return new DistributedMap<>(guarded, keys, values, timeToLive, Optional.of(lease));
+        return new DistributedMap<>(guarded, keys, values, timeToLive, Optional.of(grant));
     }
 
     /**
@@ -451,7 +451,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     private Transaction.Builder transaction() {
         Transaction.Builder steps = Transaction.builder();
-        fence.ifPresent(lease -> steps.ifHeld(lease.handle()));
+        fence.ifPresent(grant -> steps.ifHeld(grant.handle()));
         return steps;
     }
 

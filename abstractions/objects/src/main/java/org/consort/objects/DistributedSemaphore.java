@@ -16,7 +16,7 @@ import org.consort.database.Key;
  * }</pre>
  *
  * <p>A permit belongs to a member, and any thread may close it. It returns to the semaphore when its member crashes,
- * leaves or is excluded. It can be lost in the same ways as a {@link Lease}, so a paused holder may exceed the limit.
+ * leaves or is excluded. It can be lost in the same ways as a {@link Grant}, so a paused holder may exceed the limit.
  * Members take turns, and so do the waiting threads of a member. All semaphores of a group can have 16,384 permits in
  * use. The {@linkplain org.consort.objects package} describes threads, timeouts and errors.
  */
@@ -24,12 +24,12 @@ public final class DistributedSemaphore {
 
     private static final int PERMIT_LIMIT = 10_000;
 
-    private final Lease.Target target;
+    private final Grant.Target target;
 
     private DistributedSemaphore(Group group, String name, int permits) {
         Table table = Table.of(group, "objects.semaphores");
         Key key = Table.key(name);
-        this.target = new Lease.Target(
+        this.target = new Grant.Target(
                 table,
                 "a permit of semaphore '" + name + "'",
                 false,
@@ -76,7 +76,7 @@ public final class DistributedSemaphore {
     }
 
     private Optional<Permit> acquire(Deadline deadline) {
-        return Lease.acquire(target, deadline).map(lease -> new Permit(lease.hold()));
+        return Grant.acquire(target, deadline).map(grant -> new Permit(grant.hold()));
     }
 
     /** One permit of a semaphore. Thread-safe. */
@@ -88,12 +88,12 @@ public final class DistributedSemaphore {
             this.hold = hold;
         }
 
-        /** Whether the permit is neither closed nor known to be lost. See {@link Lease#isValid}. */
+        /** Whether the permit is neither closed nor known to be lost. See {@link Grant#isValid}. */
         public boolean isValid() {
             return hold.isValid();
         }
 
-        /** Calls a listener if the permit is lost. See {@link Lease#onLost}. */
+        /** Calls a listener if the permit is lost. See {@link Grant#onLost}. */
         public void onLost(Consumer<String> listener) {
             hold.onLost(listener);
         }

@@ -25,7 +25,7 @@ final class Hold {
     private static final String LEAVING = "this node is leaving the group";
 
     private final Session session;
-    private final Lease.Target target;
+    private final Grant.Target target;
     private final MemberId member;
     private final LockHandle handle;
     private final Thread acquirer = Thread.currentThread();
@@ -39,7 +39,7 @@ final class Hold {
 
     private final Queue<CompletableFuture<Void>> listenerCalls = new ConcurrentLinkedQueue<>();
 
-    Hold(Lease.Target target, MemberId member, LockHandle handle) {
+    Hold(Grant.Target target, MemberId member, LockHandle handle) {
         this.session = target.table().session();
         this.target = target;
         this.member = member;
@@ -92,7 +92,7 @@ final class Hold {
         return handle;
     }
 
-    /** Gives it up if the lease has expired. */
+    /** Gives it up if the lease of the membership has expired. */
     void check() {
         if (!givenUp.isDone()) {
             session.whyExpired(member).ifPresent(this::lose);

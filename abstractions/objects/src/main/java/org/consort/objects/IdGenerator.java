@@ -19,7 +19,7 @@ import org.consort.database.Transaction;
  * and do not create one for each ID.
  *
  * <p>IDs do not repeat even if the group loses its state. Like {@linkplain org.consort.database.Database#tokenBase
- * fencing tokens}, they start from the time at which the group was founded, which leaves room for a billion IDs a
+ * fencing tokens}, they start from the time at which the group was bootstrapped, which leaves room for a billion IDs a
  * second. So they have 19 digits: put them into JSON as strings. The {@linkplain org.consort.objects package} describes
  * threads and errors.
  */

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Elects one leader among the candidates in a group, and runs its task.
  *
  * <pre>{@code
- * LeaderElection.of(group, "scheduler").run(lease -> {
+ * LeaderElection.of(group, "scheduler").run(grant -> {
  *     while (true) {
  *         scheduleJobs();
  *         Thread.sleep(1000);
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>Candidates queue for a {@link DistributedLock fair lock}. When a node leaves the group, its candidates withdraw
- * first, and their tasks have {@code leave.grace.ms} to end. Leadership is a {@link Lease}, so a leader that was paused
+ * first, and their tasks have {@code leave.grace.ms} to end. Leadership is a {@link Grant}, so a leader that was paused
  * may still run for a moment after its successor has started. {@linkplain DistributedMap#fencedBy Fence} the writes
  * that must not overlap. This election has nothing to do with the leader of the group's protocol.
  */
@@ -67,7 +67,7 @@ public final class LeaderElection {
          * @throws Exception to step down. The exception is logged, and the candidate enters the election again after a
          *     second
          */
-        void run(Lease lease) throws Exception;
+        void run(Grant grant) throws Exception;
     }
 
     private LeaderElection(Group group, String name) {
@@ -92,7 +92,7 @@ public final class LeaderElection {
     public Registration run(Task task) {
         Candidate candidate = new Candidate(requireNonNull(task, "task"));
         Registration delay = table.session().group().delayLeave(candidate::nodeLeaves);
-        // Only its lease has to delay the leave.
+        // Only its grant has to delay the leave.
         CompletableFuture.anyOf(candidate.withdrawn, candidate.ended).thenRun(delay::close);
         candidate.thread.start();
         return candidate;
@@ -152,15 +152,15 @@ public final class LeaderElection {
         private void campaign() {
             while (!withdrawn.isDone() && !table.session().hasLeft()) {
                 CompletableFuture<Void> resigned = new CompletableFuture<>();
-                Lease.Target target = new Lease.Target(
+                Grant.Target target = new Grant.Target(
                         table,
                         "leadership of '" + key + "'",
                         LockRequest.exclusive(table.name(), key),
                         handle -> resign(handle, resigned));
                 try {
-                    Optional<Lease> lease = Lease.acquire(target, Deadline.forStandby());
-                    if (lease.isPresent()) {
-                        lead(lease.get(), resigned);
+                    Optional<Grant> grant = Grant.acquire(target, Deadline.forStandby());
+                    if (grant.isPresent()) {
+                        lead(grant.get(), resigned);
                     }
                 } catch (Throwable e) {
                     failed(e);
@@ -171,35 +171,35 @@ public final class LeaderElection {
             ended.complete(null);
         }
 
-        private void lead(Lease lease, CompletableFuture<Void> resigned) throws Exception {
+        private void lead(Grant grant, CompletableFuture<Void> resigned) throws Exception {
             CompletableFuture<Void> interrupted =
-                    lease.hold().end().thenAccept(loss -> loss.ifPresent(why -> thread.interrupt()));
+                    grant.hold().end().thenAccept(loss -> loss.ifPresent(why -> thread.interrupt()));
             // The row counts for as long as its member lives, which may be longer than the candidate's bundle.
             Registration resignation = table.session().group() instanceof ClientScope scope
-                    ? scope.sendAtEnd(node -> resign(node.get(Database.class), lease.handle()))
+                    ? scope.sendAtEnd(node -> resign(node.get(Database.class), grant.handle()))
                     : () -> {};
             try {
                 Transaction.Builder announcement = Transaction.builder()
-                        .put(table.name(), key, TOKEN.encode(lease.fencingToken()))
-                        .withLock(lease.handle());
+                        .put(table.name(), key, TOKEN.encode(grant.fencingToken()))
+                        .withLock(grant.handle());
                 table.submit(announcement, Deadline.interruptible(Long.MAX_VALUE))
                         .orThrow();
-                withdrawn.thenRun(() -> retract(lease));
-                if (!withdrawn.isDone() && lease.isValid()) {
-                    task.run(lease);
+                withdrawn.thenRun(() -> retract(grant));
+                if (!withdrawn.isDone() && grant.isValid()) {
+                    task.run(grant);
                     Blocking.join(CompletableFuture.anyOf(withdrawn, interrupted));
                 }
             } catch (Exception e) {
                 // After a loss, an exception is the expected way to end.
-                if (lease.isValid()) {
+                if (grant.isValid()) {
                     throw e;
                 }
                 LOG.debug("election={} the task of a former leader has ended", key, e);
             } finally {
                 // A task that has returned may have started work that only onLost ends.
                 leaveLimit.ifPresent(
-                        limit -> Blocking.awaitUninterruptibly(lease.hold().revoke(), limit.toNanos()));
-                lease.hold().release();
+                        limit -> Blocking.awaitUninterruptibly(grant.hold().revoke(), limit.toNanos()));
+                grant.hold().release();
                 // The release may continue in the background, which ends with the bundle.
                 resigned.thenRun(resignation::close);
                 // The interrupt must not hit the next term.
@@ -208,12 +208,12 @@ public final class LeaderElection {
         }
 
         /** The lock is held until the task has ended. Observers should not count on this leader meanwhile. */
-        private void retract(Lease lease) {
-            if (lease.isValid()) {
+        private void retract(Grant grant) {
+            if (grant.isValid()) {
                 table.database()
                         .submit(Transaction.builder()
                                 .delete(table.name(), key)
-                                .withLock(lease.handle())
+                                .withLock(grant.handle())
                                 .build());
             }
         }

@@ -1,7 +1,7 @@
 package org.consort.objects;
 
 /**
- * The thread had acquired a {@link DistributedLock}, but its {@link Lease} was lost. Another thread may have held the
+ * The thread had acquired a {@link DistributedLock}, but its {@link Grant} was lost. Another thread may have held the
  * lock since then.
  */
 public final class LockLostException extends IllegalMonitorStateException {

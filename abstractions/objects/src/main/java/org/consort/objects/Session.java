@@ -272,7 +272,7 @@ final class Session {
      *
      * @param request when the granted request was sent, and by which incarnation
      */
-    Optional<Hold> hold(Lease.Target target, LockHandle handle, Request request, Deadline deadline) {
+    Optional<Hold> hold(Grant.Target target, LockHandle handle, Request request, Deadline deadline) {
         Hold hold = new Hold(target, request.member(), handle);
         boolean isWatched = false;
         try {

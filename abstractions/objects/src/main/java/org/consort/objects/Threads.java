@@ -9,7 +9,7 @@ import org.consort.spi.ThreadRole;
 /** The threads of this package. They are daemons, and end when they are idle. */
 final class Threads {
 
-    /** Runs no application code, so that nothing delays the end of a lease. */
+    /** Runs no application code, so that nothing delays the end of a grant. */
     private static final ScheduledThreadPoolExecutor TIMER =
             new ScheduledThreadPoolExecutor(1, task -> daemon("consort-objects-timer", task));
 

@@ -154,7 +154,7 @@ class AsyncWritesTest {
         lock.lock();
         map.put("kept", 0);
         var gate = holdBackWrites();
-        var fenced = map.fencedBy(lock.lease()).putAsync("fenced", 1);
+        var fenced = map.fencedBy(lock.grant()).putAsync("fenced", 1);
         var otherKey = DistributedMap.of(group, "m", Long.class, Integer.class).putAsync(1L, 2);
         var expiring = map.withTimeToLive(Duration.ofMillis(1)).putAsync("expiring", 3);
         lock.unlock();

@@ -122,7 +122,7 @@ class BulkWritesTest {
     void put_all_and_delete_respect_the_time_to_live_and_the_fence_of_a_view() {
         DistributedLock lock = DistributedLock.of(group, "x");
         lock.lock();
-        DistributedMap<String, Integer> fenced = map.fencedBy(lock.lease());
+        DistributedMap<String, Integer> fenced = map.fencedBy(lock.grant());
         fenced.withTimeToLive(Duration.ofMillis(1)).putAll(entries(3_000));
         Caller.awaitRows(group, "map.m", 0);
         fenced.putAll(entries(2));

@@ -166,14 +166,14 @@ class DistributedLockTest {
         held.lock();
         held.lock();
         BlockingQueue<String> losses = new LinkedBlockingQueue<>();
-        held.lease().onLost(losses::add);
-        DistributedMap<String, String> fenced = map("a").fencedBy(held.lease());
+        held.grant().onLost(losses::add);
+        DistributedMap<String, String> fenced = map("a").fencedBy(held.grant());
         fenced.put("owner", "a");
 
         consort.pause("a");
         Caller<String> duringPause = Caller.start(() -> fenced.put("owner", "a, paused"));
         lock("b").lock();
-        map("b").fencedBy(lock("b").lease()).put("owner", "b");
+        map("b").fencedBy(lock("b").grant()).put("owner", "b");
         assertFalse(held.isHeldByCurrentThread());
         consort.resume("a");
         consort.awaitView("a", "b", "c");
@@ -184,7 +184,7 @@ class DistributedLockTest {
         assertEquals(DatabaseError.STALE_TOKEN, late.errorCode());
         // The group rejects it too, without the map's own check.
         Transaction unchecked = Transaction.builder()
-                .ifHeld(held.lease().handle())
+                .ifHeld(held.grant().handle())
                 .delete("map.m", Key.of("owner"))
                 .build();
         assertTrue(Outcome.of(consort.group("a").get(Database.class).submit(unchecked))
@@ -202,7 +202,7 @@ class DistributedLockTest {
     void the_group_rejects_a_fenced_write_that_was_on_its_way_when_the_lock_was_released() {
         DistributedLock held = lock("a");
         held.lock();
-        DistributedMap<String, String> fenced = map("c").fencedBy(held.lease());
+        DistributedMap<String, String> fenced = map("c").fencedBy(held.grant());
         fenced.put("k", "in time");
         // The holder learns of the release on its callback thread, which is kept busy.
         CompletableFuture<Void> isChecked = new CompletableFuture<>();
@@ -212,7 +212,7 @@ class DistributedLockTest {
                 isChecked.join();
             }
         });
-        consort.group("a").get(Database.class).unlock(held.lease().handle());
+        consort.group("a").get(Database.class).unlock(held.grant().handle());
         Caller.awaitLocks(consort.group("c"), 0);
 
         assertEquals(
@@ -226,7 +226,7 @@ class DistributedLockTest {
     void a_blocked_listener_costs_no_lock_and_hides_no_release() {
         DistributedLock held = lock("a");
         held.lock();
-        Lease lease = held.lease();
+        Grant grant = held.grant();
         Group group = consort.group("a");
         CompletableFuture<Void> isChecked = new CompletableFuture<>();
         group.listen(new GroupListener() {
@@ -238,12 +238,12 @@ class DistributedLockTest {
         try {
             long untilNanos =
                     System.nanoTime() + group.status().suspicionTimeout().toNanos();
-            Await.real(30_000).until("more than a lease has passed", () -> System.nanoTime() > untilNanos);
-            assertTrue(lease.isValid());
+            Await.real(30_000).until("more than a grant has passed", () -> System.nanoTime() > untilNanos);
+            assertTrue(grant.isValid());
 
-            group.get(Database.class).unlock(lease.handle());
+            group.get(Database.class).unlock(grant.handle());
 
-            Await.real(30_000).until("it is lost", () -> !lease.isValid());
+            Await.real(30_000).until("it is lost", () -> !grant.isValid());
         } finally {
             isChecked.complete(null);
         }
@@ -265,7 +265,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_holder_keeps_it_for_longer_than_a_lease_while_another_member_hangs() {
+    void a_holder_keeps_it_for_longer_than_a_grant_while_another_member_hangs() {
         lock("b").lock();
         consort.pause("a");
         consort.awaitView("b", "c");
@@ -277,7 +277,7 @@ class DistributedLockTest {
     void a_member_that_gave_up_without_being_excluded_releases_it() throws InterruptedException {
         lock("a").lock();
         BlockingQueue<String> losses = new LinkedBlockingQueue<>();
-        lock("a").lease().onLost(losses::add);
+        lock("a").grant().onLost(losses::add);
         consort.pause("b");
         consort.pause("c");
         Caller.next(losses);
@@ -419,14 +419,14 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_lease_ends_when_someone_else_releases_its_lock() {
+    void a_grant_ends_when_someone_else_releases_its_lock() {
         lock("a").lock();
         CompletableFuture<String> lost = new CompletableFuture<>();
-        lock("a").lease().onLost(lost::complete);
+        lock("a").grant().onLost(lost::complete);
 
         consort.group("a")
                 .get(Database.class)
-                .unlock(lock("a").lease().handle())
+                .unlock(lock("a").grant().handle())
                 .join();
 
         assertFalse(lock("a").isHeldByCurrentThread());

@@ -62,7 +62,7 @@ class ExamplesTest {
 
     @Test
     void leader_election() throws InterruptedException {
-        LeaderElection.of(group, "scheduler").run(lease -> scheduleJobs());
+        LeaderElection.of(group, "scheduler").run(grant -> scheduleJobs());
         assertEquals("scheduling", Caller.next(output));
     }
 
@@ -134,9 +134,9 @@ class ExamplesTest {
         DistributedLock lock = DistributedLock.of(group, "account-7");
         lock.lock();
         try {
-            lock.lease().onLost(why -> stopWork());
+            lock.grant().onLost(why -> stopWork());
             long balance = balances.getOrDefault("7", 0L);
-            balances.fencedBy(lock.lease()).put("7", balance + 100);
+            balances.fencedBy(lock.grant()).put("7", balance + 100);
         } finally {
             lock.unlock();
         }

@@ -48,7 +48,7 @@ class GroupClientTest {
     void a_leader_is_interrupted_and_resigns() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
-        LeaderElection.of(client.group(), "e").run(lease -> {
+        LeaderElection.of(client.group(), "e").run(grant -> {
             events.add("leads");
             try {
                 new CountDownLatch(1).await();
@@ -97,7 +97,7 @@ class GroupClientTest {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         Semaphore end = new Semaphore(0);
-        LeaderElection.of(client.group(), "e").run(lease -> {
+        LeaderElection.of(client.group(), "e").run(grant -> {
             events.add("leads");
             end.acquireUninterruptibly();
         });
@@ -112,7 +112,7 @@ class GroupClientTest {
     void a_resignation_that_has_not_succeeded_yet_outlives_the_client() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
-        Registration candidate = LeaderElection.of(client.group(), "e").run(lease -> events.add("leads"));
+        Registration candidate = LeaderElection.of(client.group(), "e").run(grant -> events.add("leads"));
         assertEquals("leads", Caller.next(events));
         assertTrue(ConsortNode.releaseModule(group, factory).join());
         candidate.close();

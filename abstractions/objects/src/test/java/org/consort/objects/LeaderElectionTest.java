@@ -32,7 +32,7 @@ class LeaderElectionTest {
 
     /** Enters the election as the candidate at this position. */
     private Registration run(String member, int position) {
-        Registration candidate = election(member).run(lease -> {
+        Registration candidate = election(member).run(grant -> {
             events.add(member + " leads");
             try {
                 new CountDownLatch(1).await();
@@ -96,29 +96,29 @@ class LeaderElectionTest {
     @Test
     void a_task_that_returns_stays_leader_and_one_that_throws_steps_down() throws InterruptedException {
         CountDownLatch fail = new CountDownLatch(1);
-        Registration a = election("a").run(lease -> {
+        Registration a = election("a").run(grant -> {
             events.add("a leads");
             fail.await();
             throw new IOException("planted");
         });
         expect("a leads");
-        BlockingQueue<Lease> leases = new LinkedBlockingQueue<>();
-        Registration b = election("b").run(leases::add);
+        BlockingQueue<Grant> grants = new LinkedBlockingQueue<>();
+        Registration b = election("b").run(grants::add);
         Caller.awaitLocks(consort.group("b"), 2);
 
         fail.countDown();
 
-        Lease lease = Caller.next(leases);
+        Grant grant = Caller.next(grants);
         Caller.awaitLocks(consort.group("b"), 2);
-        assertTrue(lease.isValid());
+        assertTrue(grant.isValid());
         b.close();
-        assertFalse(lease.isValid());
+        assertFalse(grant.isValid());
         expect("a leads");
         a.close();
     }
 
     @Nested
-    class WithALongLease {
+    class WithALongGrant {
 
         @RegisterExtension
         final ConsortExtension patient =
@@ -126,8 +126,8 @@ class LeaderElectionTest {
 
         @Test
         void a_leader_whose_node_leaves_is_told_without_waiting_for_a_timer() throws InterruptedException {
-            LeaderElection.of(patient.group("a"), "e").run(lease -> {
-                lease.onLost(why -> events.add("lost"));
+            LeaderElection.of(patient.group("a"), "e").run(grant -> {
+                grant.onLost(why -> events.add("lost"));
                 events.add("leads");
             });
             expect("leads");
@@ -140,7 +140,7 @@ class LeaderElectionTest {
     @Test
     void a_task_can_withdraw_its_own_candidate() throws InterruptedException {
         CompletableFuture<Registration> own = new CompletableFuture<>();
-        own.complete(election("a").run(lease -> {
+        own.complete(election("a").run(grant -> {
             own.join().close();
             events.add("a has withdrawn");
         }));

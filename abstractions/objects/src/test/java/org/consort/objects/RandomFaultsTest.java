@@ -282,7 +282,7 @@ class RandomFaultsTest {
                 for (int i = 0; i < tasks; i++) {
                     CompletableFuture.runAsync(() -> attempt(() -> lock(group, timeout, 0)));
                 }
-                holdAlone("lock", group, lock.lease());
+                holdAlone("lock", group, lock.grant());
             } finally {
                 lock.unlock();
             }
@@ -291,20 +291,20 @@ class RandomFaultsTest {
 
     private void lead(Group group, Duration timeout) throws InterruptedException {
         CompletableFuture<Void> hasLed = new CompletableFuture<>();
-        try (Registration unused = LeaderElection.of(group, "e").run(lease -> {
-            attempt(() -> holdAlone("leader", group, lease));
+        try (Registration unused = LeaderElection.of(group, "e").run(grant -> {
+            attempt(() -> holdAlone("leader", group, grant));
             hasLed.complete(null);
         })) {
             Blocking.await(hasLed, timeout.toNanos());
         }
     }
 
-    private void holdAlone(String what, Group group, Lease lease) {
-        hold(what, 1, new Holder(group, lease::isValid), () -> {
-            long token = lease.fencingToken();
-            Long previous = map(group).fencedBy(lease).put(what, token);
+    private void holdAlone(String what, Group group, Grant grant) {
+        hold(what, 1, new Holder(group, grant::isValid), () -> {
+            long token = grant.fencingToken();
+            Long previous = map(group).fencedBy(grant).put(what, token);
             assertTrue(previous == null || previous < token, "the token has not risen");
-            assertEquals(token, map(group).fencedBy(lease).put(what, token), "another holder has written");
+            assertEquals(token, map(group).fencedBy(grant).put(what, token), "another holder has written");
         });
     }
 

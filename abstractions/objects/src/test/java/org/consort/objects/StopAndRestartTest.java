@@ -42,19 +42,19 @@ class StopAndRestartTest {
     void a_leader_finishes_its_step_before_its_node_leaves() throws InterruptedException {
         Group group = consort.group("a");
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
-        LeaderElection.of(group, "e").run(lease -> {
+        LeaderElection.of(group, "e").run(grant -> {
             try {
                 events.add("a leads");
                 new CountDownLatch(1).await();
             } finally {
                 DistributedMap.of(group, "m", String.class, String.class)
-                        .fencedBy(lease)
+                        .fencedBy(grant)
                         .put("last", "step");
                 events.add("a stops");
             }
         });
         assertEquals("a leads", Caller.next(events));
-        LeaderElection.of(consort.group("b"), "e").run(lease -> events.add("b leads"));
+        LeaderElection.of(consort.group("b"), "e").run(grant -> events.add("b leads"));
 
         consort.stop("a");
 
@@ -67,7 +67,7 @@ class StopAndRestartTest {
         DistributedLock lock = DistributedLock.of(group, "x");
         lock.lock();
         CompletableFuture<Boolean> wasFreeAtLoss = new CompletableFuture<>();
-        lock.lease()
+        lock.grant()
                 .onLost(why -> wasFreeAtLoss.complete(
                         DistributedLock.of(consort.group("b"), "x").tryLock()));
 
@@ -80,7 +80,7 @@ class StopAndRestartTest {
     }
 
     @Test
-    void tokens_and_ids_keep_rising_when_the_group_is_founded_again() {
+    void tokens_and_ids_keep_rising_when_the_group_is_bootstrapped_again() {
         IntStream.range(0, 20).forEach(i -> nextToken());
         long token = nextToken();
         long id = IdGenerator.of(consort.group("a"), "n").next();
@@ -129,7 +129,7 @@ class StopAndRestartTest {
                             .shutdownHook(Boolean.parseBoolean(arguments[0]))
                             .with("tcp", "port", "0"))
                     .join(GroupSettings.named("g"));
-            LeaderElection.of(group, "e").run(lease -> {
+            LeaderElection.of(group, "e").run(grant -> {
                 try {
                     System.out.println("leads");
                     new CountDownLatch(1).await();

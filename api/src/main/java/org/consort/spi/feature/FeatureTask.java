@@ -11,7 +11,7 @@ import org.consort.feature.FeatureSet;
 /**
  * The state that a {@link FeatureRuntime} must reach.
  *
- * @param all the group's features; every member stores all of them, because any member may found the group again
+ * @param all the group's features; every member stores all of them, because any member may bootstrap the group again
  * @param selected those that this member runs
  * @param jars the jars of all features
  * @param timeout how long the call may take, from when the runtime begins to execute it

@@ -32,8 +32,8 @@ public interface Model {
 
     /**
      * Creates the state machine for a new incarnation of the member. It starts with an empty state, and then adopts the
-     * group's state, or takes part in founding a new group. The previous machine, if any, has stopped, and its pending
-     * tasks must not change the new state. Called on the group's thread of the new incarnation.
+     * group's state, or takes part in bootstrapping a new group. The previous machine, if any, has stopped, and its
+     * pending tasks must not change the new state. Called on the group's thread of the new incarnation.
      *
      * @param context the machine's own context: after the end of the incarnation it rejects submissions, and drops
      *     answers, timers and tasks for the group's thread

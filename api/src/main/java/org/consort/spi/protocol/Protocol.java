@@ -43,7 +43,7 @@ public interface Protocol {
      * it returns true, for at most 20 seconds.
      *
      * <p>A prepared instance may be closed without being started. An instance may also be started without this call,
-     * for example at a founder.
+     * for example at a bootstrap node.
      *
      * @return false while another thread does the work; call {@link ProtocolContext#wakeUp} when it has finished
      * @throws IOException if this node can't run the protocol. The switch or the join is refused with the message, and

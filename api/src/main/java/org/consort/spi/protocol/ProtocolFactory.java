@@ -23,8 +23,8 @@ public interface ProtocolFactory {
     }
 
     /**
-     * Checks that the settings are known, in range, and safe for a view. Called before a group is founded, and before
-     * every view that adds or removes a member.
+     * Checks that the settings are known, in range, and safe for a view. Called before a group is bootstrapped, and
+     * before every view that adds or removes a member.
      *
      * @param settings the protocol's own settings, without the prefix
      * @throws IllegalArgumentException says what is wrong, why, and what to set

@@ -15,7 +15,7 @@ public record VoterSet(List<VoterId> ids, Stage stage) {
     /** Whether the group still gives out votes by itself. */
     public enum Stage {
         /** It does, and accepts no submissions until all its configured members have one. */
-        FOUNDING,
+        BOOTSTRAPPING,
         /** It does, until it has reached its initial size. */
         GROWING,
         /** Only an operator changes the voters. */

@@ -32,7 +32,7 @@ import org.consort.spi.model.StateMachineContext;
 /** Consort over TCP, level atomic. Deliveries are taken where the log is applied, on the group's thread. */
 final class ConsortAdapter implements ProductAdapter {
 
-    static final Set<String> OPTIONS = Set.of("policy", "found", "transport", "security", "state", "mib");
+    static final Set<String> OPTIONS = Set.of("policy", "bootstrap", "transport", "security", "state", "mib");
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(45);
 

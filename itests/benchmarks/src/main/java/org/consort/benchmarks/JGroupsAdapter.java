@@ -18,7 +18,7 @@ final class JGroupsAdapter implements ProductAdapter {
                 new JChannel(new ByteArrayInputStream(stack(sequencer, location).getBytes(StandardCharsets.UTF_8)));
         channel.name("m" + location.index()).setDiscardOwnMessages(false);
         channel.setReceiver(new SinkReceiver(sink));
-        // One after the other: otherwise each founds a group, and they merge only after seconds.
+        // One after the other: otherwise each bootstraps a group, and they merge only after seconds.
         location.awaitTurn();
         channel.connect("bench" + location.basePort());
         location.passTurn();

@@ -15,7 +15,7 @@ enum Product {
             "consort-api",
             ConsortApiAdapter::new,
             true,
-            Set.of("policy", "found", "protocol", "jar", "slow", "transport", "security")),
+            Set.of("policy", "bootstrap", "protocol", "jar", "slow", "transport", "security")),
     /** No ordering: the upper bound for a ring protocol on this machine. */
     RING("ring", RingAdapter::new, false, Set.of()),
     JGROUPS_SEQUENCER("jgroups-tcp", JGroupsAdapter.with("SEQUENCER"), true, JGroupsStack.OPTIONS),

@@ -66,7 +66,7 @@ class TransportMigrationTest {
                 .with("fast", "loops", "1")
                 .with("fast", "bind", "127.0.0.2"));
         nodes.add(node);
-        Group group = node.join(GroupSettings.named("moving").seeds(seeds).with("found", "always"));
+        Group group = node.join(GroupSettings.named("moving").seeds(seeds).with("bootstrap", "always"));
         RecordingListener listener = new RecordingListener();
         heard.add(listener);
         group.listen(listener);

@@ -72,7 +72,7 @@ class BlockingCallsTest {
         Node node = Node.start(NodeSettings.named(name).with("tcp", "port", String.valueOf(port)));
         nodes.add(node);
         Group group = node.join(
-                GroupSettings.named("g").seeds("127.0.0.1:" + firstPort).with("found.delay.ms", "0"));
+                GroupSettings.named("g").seeds("127.0.0.1:" + firstPort).with("bootstrap.delay.ms", "0"));
         group.joined().join();
         return group;
     }
@@ -158,7 +158,7 @@ class BlockingCallsTest {
         try {
             for (int i = 0; i < 60; i++) {
                 try (Node node = Node.start(NodeSettings.named("z").with("tcp", "port", "0"))) {
-                    node.join(GroupSettings.named("z").with("found.delay.ms", "0"))
+                    node.join(GroupSettings.named("z").with("bootstrap.delay.ms", "0"))
                             .joined()
                             .get(10, TimeUnit.SECONDS);
                 }

@@ -167,7 +167,7 @@ class DeploymentTest {
         assertEquals(manifest.port("http"), manifest.get("Service/consort-http", "spec", "ports", 0, "port"));
         assertEquals(labels, manifest.get("Service/consort-http", "spec", "selector"));
         String group = (String) manifest.get("ConfigMap", "data", "org.consort.group-main.cfg");
-        Matcher quorum = Pattern.compile("found.quorum = (\\d+)").matcher(group);
+        Matcher quorum = Pattern.compile("bootstrap.quorum = (\\d+)").matcher(group);
         assertTrue(quorum.find());
         int replicas = (Integer) manifest.get("StatefulSet", "spec", "replicas");
         assertTrue(2 * Integer.parseInt(quorum.group(1)) > replicas, "more than half of " + replicas);

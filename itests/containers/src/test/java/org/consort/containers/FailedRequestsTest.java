@@ -243,13 +243,13 @@ class FailedRequestsTest {
     }
 
     private Group joined() throws Exception {
-        Group group = node.join(GroupSettings.named("failures").with("found.delay.ms", "0"));
+        Group group = node.join(GroupSettings.named("failures").with("bootstrap.delay.ms", "0"));
         result(group.joined());
         return group;
     }
 
     private Group neverJoined() {
-        return node.join(GroupSettings.named("failures").seeds("127.0.0.1:1").with("found", "never"));
+        return node.join(GroupSettings.named("failures").seeds("127.0.0.1:1").with("bootstrap", "never"));
     }
 
     private static void assertNotJoined(NotExecutedException failure) {

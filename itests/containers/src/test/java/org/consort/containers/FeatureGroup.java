@@ -51,7 +51,7 @@ final class FeatureGroup implements AutoCloseable {
     }
 
     /** Starts all containers for the first time. */
-    void found() throws Exception {
+    void bootstrap() throws Exception {
         startStopped();
         awaitIdle();
         for (FeatureNode node : nodes) {

@@ -67,7 +67,7 @@ class FeaturesTest {
         if (shared.isEmpty()) {
             List<TestHome> homes = TestHome.make(Files.createTempDirectory(folder, ""), "a", "b", "c");
             shared = Optional.of(new FeatureGroup(homes, ProcessCluster.onLoopback()));
-            shared.get().found();
+            shared.get().bootstrap();
             shop = next("shop");
             shared.get().named("a").deploy("install", shop, "").result().expect(0);
         }
@@ -220,7 +220,8 @@ class FeaturesTest {
     }
 
     @Test
-    void the_latest_features_run_again_after_all_nodes_were_stopped_even_if_the_founder_missed_them() throws Exception {
+    void the_latest_features_run_again_after_all_nodes_were_stopped_even_if_the_bootstrap_node_missed_them()
+            throws Exception {
         group.named("a").stop();
         shop = next("shop");
         group.named("b").deploy("update", shop, "").result().expect(0);

@@ -65,7 +65,7 @@ class ForcedStackTest extends ContainerFixture {
         c.run("shell", "stack set quorum --force --yes").expect(0).prints("a,b").prints("only a,b had after index");
         c.run("shell", "group statistics").expect(0).prints("quorum over tcp");
         c.run("shell", "submit alone").expect(0);
-        assertTrue(c.log().contains("FORCED line="), c.log());
+        assertTrue(c.log().contains("FORCED timeline="), c.log());
 
         a.signal("CONT");
         b.signal("CONT");

@@ -302,7 +302,7 @@ class FrozenFilesTest {
         return node.join(GroupSettings.named("frozen")
                 .protocol("quorum")
                 .with("quorum.storage", "durable")
-                .with("found.delay.ms", "0"));
+                .with("bootstrap.delay.ms", "0"));
     }
 
     private static Till till(Group group, String name) {

@@ -58,7 +58,7 @@ class FullDiskDeploymentTest {
             disks.add(disk);
         }
         group = new FeatureGroup(TestHome.make(folder, "a", "b", "c"), ProcessCluster.onLoopback());
-        group.found();
+        group.bootstrap();
         String[] names = group.awaitIdle().get("members").split(",", -1);
         oldest = group.named(names[0]);
         youngest = group.named(names[2]);

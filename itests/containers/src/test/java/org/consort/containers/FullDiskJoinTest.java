@@ -41,7 +41,7 @@ class FullDiskJoinTest {
     void a_slow_joiner_reports_the_full_disk_of_its_sponsor_and_joins_when_it_is_fast(@TempDir Path folder)
             throws Exception {
         GroupSettings settings =
-                GroupSettings.named("g").with("found.delay.ms", "0").with("transfer.window.bytes", "524288");
+                GroupSettings.named("g").with("bootstrap.delay.ms", "0").with("transfer.window.bytes", "524288");
         try (JvmEnvironment full = new JvmEnvironment("a", folder.resolve("a"), false);
                 JvmEnvironment other = new JvmEnvironment("b", folder.resolve("b"), false);
                 Node a = open("a", full);

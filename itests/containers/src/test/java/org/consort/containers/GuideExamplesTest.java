@@ -101,7 +101,7 @@ class GuideExamplesTest {
         ConsortScript.run("example", "databse").expect(1).prints("database");
     }
 
-    /** Kills the founder when it prints this text. Returns the result that all members have printed. */
+    /** Kills the bootstrap node when it prints this text. Returns the result that all members have printed. */
     private String runAndKill(String guide, String halfway) throws Exception {
         try (NodeProcess command = start(guide)) {
             awaitOutput("member-0 " + halfway);

@@ -26,14 +26,14 @@ class NoDataDirectoryTest {
 
     private static final String ADVICE = "set NodeSettings.data";
     private static final GroupSettings GROUP =
-            GroupSettings.named("g").with("found.delay.ms", "0").protocol("quorum");
+            GroupSettings.named("g").with("bootstrap.delay.ms", "0").protocol("quorum");
     private static final GroupSettings DURABLE = GROUP.with("quorum.storage", "durable");
 
     @TempDir
     private Path folder;
 
     @Test
-    void it_does_not_found_a_durable_group() {
+    void it_does_not_bootstrap_a_durable_group() {
         try (Node node = open("a", false)) {
             assertAdvises(assertThrows(IllegalArgumentException.class, () -> node.join(DURABLE)));
         }

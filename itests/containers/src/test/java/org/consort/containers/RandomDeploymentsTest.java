@@ -113,7 +113,7 @@ class RandomDeploymentsTest {
         try (FeatureGroup members = new FeatureGroup(homes(), ProcessCluster.inNamespaces(SIZE))) {
             group = members;
             faults = new NodeFaults(group);
-            group.found();
+            group.bootstrap();
             for (int number = 1; number <= DEPLOYMENTS; number++) {
                 deploy(number);
             }
@@ -274,7 +274,7 @@ class RandomDeploymentsTest {
         long decided = Long.parseLong(group.awaitIdle(members).get("revision"));
         if (answer == Answer.COMMITTED || (answer == Answer.UNKNOWN && decided > revision)) {
             installed = change.appliedTo(installed);
-            // The first revision is the time at which the group was founded.
+            // The first revision is the time at which the group was bootstrapped.
             revision = revision == 0 ? Math.max(1, decided) : revision + 1;
         }
         assertEquals(List.of(), group.differences(inventories, installed.values()), change + ": " + answer);

@@ -203,10 +203,10 @@ class SlowClientsTest {
     void a_reader_that_comes_from_another_history_is_notified_and_gets_the_new_messages() throws Exception {
         readUntil(send("GET", "/events", 0, ""), "begin");
         String seen = "1:" + read("POST", "/messages", "first").at("/receipt/index");
-        String line = read("GET", "/view", "").get("line").asText();
+        String timeline = read("GET", "/view", "").get("timeline").asText();
         read("POST", "/messages", "second");
 
-        String resumed = readUntil(send("GET", "/events?after=" + seen + ":" + line, 0, ""), "second");
+        String resumed = readUntil(send("GET", "/events?after=" + seen + ":" + timeline, 0, ""), "second");
         assertTrue(!resumed.contains("compacted") && !resumed.contains("first"), resumed);
         for (String id : List.of("1:1000000", "9" + seen, seen)) {
             String events = readUntil(send("GET", "/events?after=" + id + ":abc", 0, ""), "second");

@@ -52,7 +52,7 @@ record TestHome(Path folder, String name, String address) {
                     "org.consort.group-" + GROUP,
                     "name = " + GROUP,
                     "seeds = " + String.join(",", addresses),
-                    "found.delay.ms = 0");
+                    "bootstrap.delay.ms = 0");
             homes.add(home);
         }
         return List.copyOf(homes);

@@ -72,7 +72,7 @@ public final class ConsortExtension
     /** A blocked callback thread reports no events. */
     private static final long RECHECK_MILLIS = 50;
 
-    private final List<String> founders;
+    private final List<String> bootstrapNodes;
     private final UnaryOperator<GroupSettings> customizer;
     private final List<ModelFactory> models;
     private final Map<String, TestNode> nodes = new LinkedHashMap<>();
@@ -86,8 +86,8 @@ public final class ConsortExtension
             ConsortNode node, Group group, InProcessTransport transport, InProcessCrashReporter crashReporter) {}
 
     private ConsortExtension(
-            List<String> founders, UnaryOperator<GroupSettings> customizer, List<ModelFactory> models) {
-        this.founders = founders;
+            List<String> bootstrapNodes, UnaryOperator<GroupSettings> customizer, List<ModelFactory> models) {
+        this.bootstrapNodes = bootstrapNodes;
         this.customizer = customizer;
         this.models = models;
     }
@@ -114,13 +114,13 @@ public final class ConsortExtension
      */
     public ConsortExtension settings(UnaryOperator<GroupSettings> change) {
         requireNonNull(change, "change");
-        return new ConsortExtension(founders, settings -> change.apply(customizer.apply(settings)), models);
+        return new ConsortExtension(bootstrapNodes, settings -> change.apply(customizer.apply(settings)), models);
     }
 
     /** Returns a copy whose members also have these models, in addition to those on the class path. */
     public ConsortExtension models(ModelFactory... own) {
         return new ConsortExtension(
-                founders,
+                bootstrapNodes,
                 customizer,
                 Stream.concat(models.stream(), Stream.of(own)).toList());
     }
@@ -166,14 +166,14 @@ public final class ConsortExtension
     }
 
     private GroupSettings groupSettings() {
-        // Running nodes are seeds too, since all founders may be gone.
-        String[] seeds = Stream.concat(founders.stream(), nodes.keySet().stream())
+        // Running nodes are seeds too, since all bootstrap nodes may be gone.
+        String[] seeds = Stream.concat(bootstrapNodes.stream(), nodes.keySet().stream())
                 .distinct()
                 .toArray(String[]::new);
         return customizer.apply(GroupSettings.named("test")
                 .transport(InProcessTransport.TYPE)
                 .seeds(seeds)
-                .with("found.delay.ms", "0"));
+                .with("bootstrap.delay.ms", "0"));
     }
 
     /** Stops a node gracefully. Waits until it has left the group, or has given up on that. */
@@ -200,7 +200,7 @@ public final class ConsortExtension
     /**
      * Freezes a node until {@link #resume}, as a long garbage collection does. Its links stay open, and its requests
      * wait. The others exclude it after {@code suspicion.timeout.ms}. Only the group's thread stops: the application's
-     * threads keep running, and so do the timers of its leases.
+     * threads keep running, and so do the timers of its grants.
      */
     public void pause(String name) {
         network().change(node(name).transport()::pause);
@@ -296,10 +296,11 @@ public final class ConsortExtension
             return;
         }
         run = new Run(context.getUniqueId(), new InProcessNetwork(), Files.createTempDirectory("consort-junit"));
-        for (String name : founders) {
+        for (String name : bootstrapNodes) {
             start(name);
-            // A durable group is founded only when all its configured members run.
-            if (nodes.size() == founders.size() || !groupSettings().settings().containsKey("static.members")) {
+            // A durable group is bootstrapped only when all its configured members run.
+            if (nodes.size() == bootstrapNodes.size()
+                    || !groupSettings().settings().containsKey("static.members")) {
                 awaitView(nodes.keySet().toArray(String[]::new));
             }
         }

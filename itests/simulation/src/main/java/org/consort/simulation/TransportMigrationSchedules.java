@@ -12,7 +12,7 @@ import org.consort.testkit.sim.SeededRandom;
 /** Adds moves between two transports to a schedule, and closes ports that the group no longer uses. */
 final class TransportMigrationSchedules {
 
-    /** The second transport, on which no group is founded. */
+    /** The second transport, on which no group is bootstrapped. */
     static final String OTHER = "moon";
 
     private static final String FIRST = "sim";

@@ -101,7 +101,7 @@ class BundleUpdatesTest {
 
     /**
      * The other members of its view were dead, and a model's update kept it from retaining its state. The group was
-     * founded again.
+     * bootstrapped again.
      */
     @Test
     void the_last_living_member_stays_after_a_failed_update() {

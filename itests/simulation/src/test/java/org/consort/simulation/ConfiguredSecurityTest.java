@@ -35,7 +35,7 @@ class ConfiguredSecurityTest {
             .protocol("quorum")
             .with("quorum.storage", "durable")
             .seeds(a.address())
-            .with("found.delay.ms", "0");
+            .with("bootstrap.delay.ms", "0");
 
     @AfterEach
     void close() {

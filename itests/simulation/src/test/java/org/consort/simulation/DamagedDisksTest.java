@@ -160,7 +160,7 @@ class DamagedDisksTest {
         }
 
         @Override
-        public void founded(VirtualClock clock) {
+        public void bootstrapped(VirtualClock clock) {
             clock.after(
                     (OUTAGE_MILLIS - COMMIT_MILLIS) * VirtualClock.MILLI,
                     () -> processes.values().stream()

@@ -273,7 +273,7 @@ final class DurableScenario implements Application {
     }
 
     @Override
-    public void founded(VirtualClock clock) {
+    public void bootstrapped(VirtualClock clock) {
         for (Step step : List.copyOf(steps)) {
             clock.after(step.atMillis() * VirtualClock.MILLI, () -> {
                 Process process = Objects.requireNonNull(processes.get(step.node()));

@@ -58,7 +58,8 @@ class DurableSeedsTest {
     }
 
     /**
-     * The configuration of a node is what a founder would begin with. It says nothing about what the group had last.
+     * The configuration of a node is what a bootstrap node would begin with. It says nothing about what the group had
+     * last.
      */
     @Test
     void a_group_that_was_moved_to_disk_outlives_its_processes_whatever_is_configured() {

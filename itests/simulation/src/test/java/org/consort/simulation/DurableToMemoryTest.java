@@ -148,7 +148,7 @@ class DurableToMemoryTest {
                     at(crashMillis, new Fault.Split(Set.of("a"), random.between(1, 3_000)))));
             faults.addAll(operator(seed));
             History history = run(seed, faults);
-            if (!hasNewLine(history)) {
+            if (!hasNewTimeline(history)) {
                 assertNothingIsLost(history);
             }
         }
@@ -165,9 +165,9 @@ class DurableToMemoryTest {
         return commands;
     }
 
-    private static boolean hasNewLine(History history) {
+    private static boolean hasNewTimeline(History history) {
         return history.all(Event.Began.class).stream()
-                        .map(began -> began.view().line())
+                        .map(began -> began.view().timeline())
                         .distinct()
                         .count()
                 > 1;
@@ -198,13 +198,13 @@ class DurableToMemoryTest {
 
     /** Checks that a restart lost only what it may lose. */
     private static Restart restart(History history) {
-        // The simulator stops recording when a group is founded again.
+        // The simulator stops recording when a group is bootstrapped again.
         if (history.all(Event.FinalState.class).isEmpty()) {
             return Restart.EMPTY;
         }
         Optional<View> forced = history.all(Event.Began.class).stream()
                 .map(Event.Began::view)
-                .filter(view -> View.forces(view.line()) > 0)
+                .filter(view -> View.forces(view.timeline()) > 0)
                 .findFirst();
         if (forced.isEmpty()) {
             assertNothingIsLost(history);

@@ -34,12 +34,12 @@ import org.consort.spi.feature.StoredFeatures;
  * Checks the features model from outside: through its public API, and the calls that its runtimes get. It replays the
  * committed requests itself. {@link FeaturesDeployment} checks each deployment.
  *
- * <p>An acknowledged commit must survive when the group is founded again, with two exceptions:
+ * <p>An acknowledged commit must survive when the group is bootstrapped again, with two exceptions:
  *
  * <ol>
- *   <li>At the founding, a disk with the highest revision lacks it. Disks are all that is left, and revisions are all
- *       that orders them. Either every disk that stored the commit is lost, or none did and the result said so, or the
- *       second case has replaced it.
+ *   <li>At the bootstrapping, a disk with the highest revision lacks it. Disks are all that is left, and revisions are
+ *       all that orders them. Either every disk that stored the commit is lost, or none did and the result said so, or
+ *       the second case has replaced it.
  *   <li>An operator's change starts before the commit is restored. The new group can't know what is on a disk that has
  *       not been read, and to wait for every disk would block it forever if one is gone. The change is based on the
  *       features without the commit, and one of the two must be given up.
@@ -51,18 +51,18 @@ import org.consort.spi.feature.StoredFeatures;
  */
 final class FeaturesChecker {
 
-    /** The log of a group, from one founding on. */
-    static final class Line {
+    /** The log of a group, from one bootstrapping on. */
+    static final class Timeline {
         /** Whether members were asked to start an operator's change. */
         boolean hasChanged;
         /**
-         * A restore is allowed until a change starts that was submitted after the group was last founded or forced.
-         * Both are log indexes.
+         * A restore is allowed until a change starts that was submitted after the group was last bootstrapped or
+         * forced. Both are log indexes.
          */
         private long lastChange;
 
         private long lastRestart;
-        private long lineMillis;
+        private long timelineMillis;
 
         private final Map<Long, List<Object>> states = new HashMap<>();
         private final Map<Long, List<Member>> views = new HashMap<>();
@@ -74,10 +74,10 @@ final class FeaturesChecker {
     final Map<String, Integer> counts = new TreeMap<>();
 
     private final Map<String, StoredFeatures> disks;
-    private final Map<String, Line> lines = new HashMap<>();
+    private final Map<String, Timeline> timelines = new HashMap<>();
     private final Map<String, FeaturesRequest> requests = new HashMap<>();
     private final Map<MemberId, FeaturesNode> nodes = new HashMap<>();
-    private final Map<Call, Line> callers = new IdentityHashMap<>();
+    private final Map<Call, Timeline> callers = new IdentityHashMap<>();
     private final Map<String, byte[]> verifiedJars = new HashMap<>();
     private final Set<String> committedVersions = new HashSet<>();
 
@@ -122,9 +122,9 @@ final class FeaturesChecker {
 
     // ---- the log
 
-    Line line(String founder) {
-        return lines.computeIfAbsent(founder, name -> {
-            count("foundings");
+    Timeline timeline(String bootstrapNode) {
+        return timelines.computeIfAbsent(bootstrapNode, name -> {
+            count("bootstraps");
             List<FeatureSet> stored =
                     disks.values().stream().map(StoredFeatures::features).toList();
             long highest = stored.stream().mapToLong(FeatureSet::revision).max().orElse(0);
@@ -132,7 +132,7 @@ final class FeaturesChecker {
                     .filter(each -> each.revision() == highest)
                     .forEach(this::giveUpCommitsOutside);
             counts.merge("commits to restore", mustSurvive.size(), Integer::sum);
-            return new Line();
+            return new Timeline();
         });
     }
 
@@ -153,16 +153,16 @@ final class FeaturesChecker {
         return at.features
                 .current()
                 .filter(each -> !isRewound)
-                .map(each -> at.line().deployments.get(each.id()));
+                .map(each -> at.timeline().deployments.get(each.id()));
     }
 
     private void observe(FeaturesReplica at) {
         FeaturesNode known = nodes.put(at.self, at.node());
         at.node().wasReady &= known != null;
         Features api = at.features;
-        Line line = at.line();
+        Timeline timeline = at.timeline();
         isRewound |= at.index >= 0
-                && !line.views.computeIfAbsent(at.index, index -> at.view).equals(at.view);
+                && !timeline.views.computeIfAbsent(at.index, index -> at.view).equals(at.view);
         // Until a node is in the view, its API may show the state of its previous incarnation.
         if (at.index < 0
                 || isRewound
@@ -171,57 +171,58 @@ final class FeaturesChecker {
         }
         List<Deployment> history = api.history();
         List<Object> state = List.of(api.installed(), api.current(), history, api.members());
-        List<Object> first = line.states.putIfAbsent(at.index, state);
+        List<Object> first = timeline.states.putIfAbsent(at.index, state);
         if (first != null) {
             require(
                     first.equals(state),
                     () -> "Agreement: at " + at.index + ", " + at.self + " has " + state + ", not " + first);
             return;
         }
-        if (at.lineMillis != line.lineMillis) {
-            line.lineMillis = at.lineMillis;
-            line.lastRestart = at.index;
+        if (at.timelineMillis != timeline.timelineMillis) {
+            timeline.timelineMillis = at.timelineMillis;
+            timeline.lastRestart = at.index;
         }
         at.node().process.trace(() -> "applies " + at.index + ": " + api.current() + " " + api.members());
         history.stream().skip(Math.max(0, history.size() - 1)).forEach(ended -> advanced(ended, at));
         api.current().ifPresent(current -> advanced(current, at));
         require(
-                api.installed().equals(line.replayed),
-                () -> "Agreement: " + at.self + " has " + api.installed() + ", and a replay gives " + line.replayed);
+                api.installed().equals(timeline.replayed),
+                () -> "Agreement: " + at.self + " has " + api.installed() + ", and a replay gives "
+                        + timeline.replayed);
     }
 
     private void advanced(Deployment next, FeaturesReplica at) {
-        Line line = at.line();
-        FeaturesDeployment deployment = line.deployments.computeIfAbsent(next.id(), id -> began(next, at));
+        Timeline timeline = at.timeline();
+        FeaturesDeployment deployment = timeline.deployments.computeIfAbsent(next.id(), id -> began(next, at));
         boolean commits = deployment.advanced(next, at);
         if (next.action() != Action.RESTORE
-                && line.lastChange < line.lastRestart
+                && timeline.lastChange < timeline.lastRestart
                 && (commits || next.phase() == Phase.STARTING)) {
-            line.lastChange = next.id();
-            line.hasChanged = true;
-            giveUpCommitsOutside(line.replayed);
+            timeline.lastChange = next.id();
+            timeline.hasChanged = true;
+            giveUpCommitsOutside(timeline.replayed);
         }
         if (!commits) {
             return;
         }
         count("committed " + next.action());
-        line.replayed = deployment.after.orElse(at.features.installed());
+        timeline.replayed = deployment.after.orElse(at.features.installed());
         if (next.action() == Action.RESTORE) {
             require(
-                    line.lastChange < line.lastRestart
-                            && ancestors.containsKey(line.replayed)
-                            && line.replayed.revision() > deployment.before.revision(),
-                    () -> "Durability: restores " + line.replayed + " over " + deployment.before);
+                    timeline.lastChange < timeline.lastRestart
+                            && ancestors.containsKey(timeline.replayed)
+                            && timeline.replayed.revision() > deployment.before.revision(),
+                    () -> "Durability: restores " + timeline.replayed + " over " + deployment.before);
         } else {
             committedVersions.add(next.feature());
-            Set<FeaturesDeployment> all = ancestors.computeIfAbsent(line.replayed, set -> new HashSet<>());
+            Set<FeaturesDeployment> all = ancestors.computeIfAbsent(timeline.replayed, set -> new HashSet<>());
             all.addAll(ancestors.getOrDefault(deployment.before, Set.of()));
             all.add(deployment);
         }
     }
 
     private FeaturesDeployment began(Deployment first, FeaturesReplica at) {
-        FeatureSet before = at.line().replayed;
+        FeatureSet before = at.timeline().replayed;
         Optional<FeaturesRequest> request = first.action() == Action.RESTORE
                 ? Optional.empty()
                 : Optional.ofNullable(
@@ -251,7 +252,7 @@ final class FeaturesChecker {
         change.archive()
                 .ifPresent(archive ->
                         features.add(archive.definition().withWhere(where).withSubmitter(at.sender.name())));
-        return new FeatureSet(Math.max(before.revision(), at.lineMillis) + 1, features);
+        return new FeatureSet(Math.max(before.revision(), at.timelineMillis) + 1, features);
     }
 
     // ---- runtimes
@@ -265,7 +266,7 @@ final class FeaturesChecker {
         require(
                 isRight && call.task.selected().equals(selected(all, at)),
                 () -> "AllOrNone: " + at.self + " is told to " + call.operation + " " + all);
-        callers.put(call, at.line());
+        callers.put(call, at.timeline());
         deployment.ifPresent(
                 each -> each.called(at.self, call, at.features.current().orElseThrow()));
     }
@@ -284,7 +285,8 @@ final class FeaturesChecker {
     void stores(FeaturesNode node, Call call) {
         FeatureSet stored = node.disk().features();
         require(
-                call.task.all().revision() >= stored.revision() || callers.getOrDefault(call, new Line()).hasChanged,
+                call.task.all().revision() >= stored.revision()
+                        || callers.getOrDefault(call, new Timeline()).hasChanged,
                 () -> "Durability: " + node.name() + " replaces " + stored + " with " + call.task.all());
     }
 
@@ -318,7 +320,7 @@ final class FeaturesChecker {
     void checkAtRest(FeaturesReplica at) {
         checkRuns(at, "Agreement");
         FeatureSet installed = at.features.installed();
-        require(installed.equals(at.line().replayed), () -> "Agreement: " + at.self + " ends with " + installed);
+        require(installed.equals(at.timeline().replayed), () -> "Agreement: " + at.self + " ends with " + installed);
         for (FeaturesDeployment commit : mustSurvive) {
             require(
                     ancestors.getOrDefault(installed, Set.of()).contains(commit),

@@ -90,7 +90,7 @@ final class FeaturesNode {
         mayDetach(0.004);
         boolean isFree = features.current().isEmpty() || random.chance(0.03);
         boolean mayLoseFeatures = features.members().size() < FeaturesRun.NODES
-                && !replica.map(each -> each.line().hasChanged).orElse(false);
+                && !replica.map(each -> each.timeline().hasChanged).orElse(false);
         if (isFree && (run.isImpatient || !mayLoseFeatures)) {
             FeatureChange change = FeaturesRequest.draw(random, features.installed(), run.nextVersion(), run.hasFaults);
             submit(change);

@@ -49,11 +49,11 @@ final class FeaturesReplica implements StateMachine {
     private final StateMachine machine;
     private final SeededRandom random;
 
-    /** The member that founded the group. It identifies the log, and travels with the snapshots. */
-    private String founder = "";
+    /** The member that bootstrapped the group. It identifies the log, and travels with the snapshots. */
+    private String bootstrapNode = "";
 
-    /** The time at which the line of the last view began. */
-    long lineMillis;
+    /** The time at which the timeline of the last view began. */
+    long timelineMillis;
 
     FeaturesReplica(FeaturesRun run, Model model, StateMachineContext context, SeededRandom random) {
         this.run = run;
@@ -69,8 +69,8 @@ final class FeaturesReplica implements StateMachine {
         return run.node(self.name());
     }
 
-    FeaturesChecker.Line line() {
-        return run.checker.line(founder);
+    FeaturesChecker.Timeline timeline() {
+        return run.checker.timeline(bootstrapNode);
     }
 
     Optional<Member> member(String name) {
@@ -133,8 +133,8 @@ final class FeaturesReplica implements StateMachine {
         // The first view may be older than the snapshot, so the state does not belong to its index.
         index = view.isEmpty() ? -1 : next.index();
         view = next.members();
-        lineMillis = View.startMillis(next.line());
-        founder = founder.isEmpty() ? next.oldest().id().toString() : founder;
+        timelineMillis = View.startMillis(next.timeline());
+        bootstrapNode = bootstrapNode.isEmpty() ? next.oldest().id().toString() : bootstrapNode;
         node().serve(this);
         machine.viewChanged(next);
         run.checker.applied(this);
@@ -150,14 +150,14 @@ final class FeaturesReplica implements StateMachine {
     public Snapshot snapshot() {
         Snapshot snapshot = machine.snapshot();
         return out -> {
-            new DataOutputStream(out).writeUTF(founder);
+            new DataOutputStream(out).writeUTF(bootstrapNode);
             snapshot.writeTo(out);
         };
     }
 
     @Override
     public void restore(InputStream in) throws IOException {
-        founder = new DataInputStream(in).readUTF();
+        bootstrapNode = new DataInputStream(in).readUTF();
         if (run.flaw == FeaturesFlaw.DROPS_SNAPSHOTS) {
             in.transferTo(OutputStream.nullOutputStream());
         } else {

@@ -27,7 +27,9 @@ final class FeaturesRun extends WrappedFactory implements Application {
     final FeaturesFlaw flaw;
     final boolean hasFaults;
 
-    /** Whether clients submit changes to a group that was founded again, before all nodes have read their disks. */
+    /**
+     * Whether clients submit changes to a group that was bootstrapped again, before all nodes have read their disks.
+     */
     final boolean isImpatient;
 
     final double busyShare;

@@ -146,8 +146,8 @@ class FeaturesTest {
     }
 
     /**
-     * All nodes stop. The first seed, which is the likely founder, may have missed the last deployments, or lose its
-     * disk.
+     * All nodes stop. The first seed, which is the likely bootstrap node, may have missed the last deployments, or lose
+     * its disk.
      */
     private static List<Schedule.Timed> restart(SeededRandom random, long at, boolean isDurable) {
         Schedule.Timed all = Schedule.at(at, new Fault.KillAll(random.chance(0.5), 400));

@@ -24,19 +24,19 @@ import org.junit.jupiter.api.Test;
 class FirstViewTest {
 
     @Test
-    void a_founder_is_joining_until_it_has_a_view_although_its_protocol_stalls_at_once() {
-        assertEquals("view", found(new StallsAtStart()).get(0));
+    void a_bootstrap_node_is_joining_until_it_has_a_view_although_its_protocol_stalls_at_once() {
+        assertEquals("view", bootstrap(new StallsAtStart()).get(0));
     }
 
     @Test
-    void a_founder_does_not_blame_its_disk() {
+    void a_bootstrap_node_does_not_blame_its_disk() {
         assertEquals(
                 List.of("view", "ACTIVE"),
-                found(new QuorumFactory()).stream().distinct().toList());
+                bootstrap(new QuorumFactory()).stream().distinct().toList());
     }
 
     /** Returns the events after the state {@code JOINING}. */
-    private static List<String> found(ProtocolFactory protocol) {
+    private static List<String> bootstrap(ProtocolFactory protocol) {
         List<String> events = new ArrayList<>();
         try (SimSite site = new SimSite(1, List.of(protocol), List.of())) {
             // A real clock does not begin at zero.

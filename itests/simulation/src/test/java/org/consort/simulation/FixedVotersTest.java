@@ -198,7 +198,7 @@ class FixedVotersTest {
     }
 
     @Test
-    void a_group_that_returns_to_disk_does_not_wait_for_its_founders() {
+    void a_group_that_returns_to_disk_does_not_wait_for_its_bootstrap_nodes() {
         ProtocolStack quorum = ProtocolStack.of("quorum");
         new DurableScenario(2, 3)
                 .start("d")
@@ -270,9 +270,9 @@ class FixedVotersTest {
         assertEquals(List.of(5, 5, 5, 5, 5), voters);
     }
 
-    /** The founder's log begins with a stretch in which it is the only voter. */
+    /** The bootstrap node's log begins with a stretch in which it is the only voter. */
     @Test
-    void a_founder_that_has_lost_the_end_of_its_log_does_not_resume_alone() {
+    void a_bootstrap_node_that_has_lost_the_end_of_its_log_does_not_resume_alone() {
         for (long seed = 1; seed <= 12; seed++) {
             new DurableScenario(seed, 3)
                     .then(new Fault.Kill("b", true, Fault.DiskFate.KEPT, -1), 0)

@@ -41,13 +41,13 @@ class ForceTest {
     private static List<View> forced(SimResult result) {
         return result.history().all(Event.Installed.class).stream()
                 .map(Event.Installed::view)
-                .filter(view -> View.forces(view.line()) > 0)
+                .filter(view -> View.forces(view.timeline()) > 0)
                 .toList();
     }
 
     /**
-     * Everything that any of these members delivered before the first forced view must precede that view on the line
-     * that continued.
+     * Everything that any of these members delivered before the first forced view must precede that view on the
+     * timeline that continued.
      */
     private static void keepsAllThatTheReachableHad(SimResult result, Set<String> reachable) {
         Set<SubmissionTag> had = new HashSet<>();
@@ -57,7 +57,7 @@ class ForceTest {
                 had.add(d.tag());
                 byName.computeIfAbsent(d.at().name(), n -> new HashSet<>()).add(d.tag());
             } else if (event instanceof Event.Installed i
-                    && View.forces(i.view().line()) > 0
+                    && View.forces(i.view().timeline()) > 0
                     && i.view().size() == 1) {
                 Set<SubmissionTag> kept = byName.getOrDefault(i.at().name(), Set.of());
                 Set<SubmissionTag> lost = new HashSet<>(had);
@@ -68,10 +68,10 @@ class ForceTest {
         }
     }
 
-    /** The first member to join the forced line. */
+    /** The first member to join the forced timeline. */
     private static String firstToFollow(SimResult result) {
         return result.history().all(Event.Began.class).stream()
-                .filter(began -> View.forces(began.view().line()) > 0)
+                .filter(began -> View.forces(began.view().timeline()) > 0)
                 .map(began -> began.at().name())
                 .findFirst()
                 .orElse("nobody");
@@ -129,7 +129,7 @@ class ForceTest {
     }
 
     @Test
-    void members_that_come_back_while_it_is_forced_end_on_the_forced_line() {
+    void members_that_come_back_while_it_is_forced_end_on_the_forced_timeline() {
         for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             // The side of three continues; that of two is wedged, and is forced right around the heal.
             SimResult result = run(
@@ -137,12 +137,12 @@ class ForceTest {
                     5,
                     at(300, new Fault.Split(Set.of("d", "e"), 2_000)),
                     at(2_290 + 3 * seed, new Fault.Force("d", QUORUM, Force.IF_BLOCKED)));
-            endsOnOneLine(result, seed);
+            endsOnOneTimeline(result, seed);
         }
     }
 
     @Test
-    void of_two_forces_on_two_sides_one_line_is_left() {
+    void of_two_forces_on_two_sides_one_timeline_is_left() {
         for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             SimResult result = run(
                     seed,
@@ -150,8 +150,9 @@ class ForceTest {
                     at(300, new Fault.Split(Set.of("a", "b"), 2_500)),
                     at(2_000, new Fault.Force("a", RING, Force.IF_BLOCKED)),
                     at(2_000 + seed, new Fault.Force("c", QUORUM, Force.IF_BLOCKED)));
-            assertTrue(forced(result).stream().map(View::line).distinct().count() >= 2, "two lines, seed " + seed);
-            endsOnOneLine(result, seed);
+            assertTrue(
+                    forced(result).stream().map(View::timeline).distinct().count() >= 2, "two timelines, seed " + seed);
+            endsOnOneTimeline(result, seed);
         }
     }
 
@@ -174,7 +175,7 @@ class ForceTest {
 
     /** The forced group refuses them until the operator has moved their logs away. */
     @Test
-    void members_that_come_back_with_their_logs_on_disk_join_the_forced_line() {
+    void members_that_come_back_with_their_logs_on_disk_join_the_forced_timeline() {
         for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             SimResult result = QuorumRuns.kept(Schedule.quiet(seed, 3)
                     .load(LOAD)
@@ -184,7 +185,7 @@ class ForceTest {
                             at(2_500, new Fault.Force("c", DURABLE, Force.IF_BLOCKED))));
             result.orThrow("ForceTest with logs on disk, seed " + seed);
             assertTrue(!forced(result).isEmpty(), "nothing was forced, seed " + seed);
-            endsOnOneLine(result, seed);
+            endsOnOneTimeline(result, seed);
         }
     }
 
@@ -208,7 +209,7 @@ class ForceTest {
             result.orThrow("ForceTest with one log left, seed " + seed);
             assertTrue(!forced(result).isEmpty(), "nothing was forced, seed " + seed);
             keepsAllThatTheReachableHad(result, Set.of("c"));
-            endsOnOneLine(result, seed);
+            endsOnOneTimeline(result, seed);
         }
     }
 
@@ -294,11 +295,11 @@ class ForceTest {
     }
 
     /**
-     * A member was forced while its log held an undecided view, and installed that view on the old line. It was killed
-     * before the new line was on disk. The old line then gave the same number to another view.
+     * A member was forced while its log held an undecided view, and installed that view on the old timeline. It was
+     * killed before the new timeline was on disk. The old timeline then gave the same number to another view.
      */
     @Test
-    void an_undecided_view_is_installed_on_the_forced_line() {
+    void an_undecided_view_is_installed_on_the_forced_timeline() {
         SimResult result = QuorumRuns.kept(Schedule.quiet(1, 3)
                 .load(LOAD)
                 .faults(
@@ -307,10 +308,10 @@ class ForceTest {
                         at(800, new Fault.Crash("b", false, -1)),
                         at(2_000, new Fault.Force("a", DURABLE, Force.IF_BLOCKED))));
         result.orThrow("ForceTest with an undecided view");
-        assertEquals(2, forced(result).get(0).size(), "the forced line does not begin with the undecided view");
+        assertEquals(2, forced(result).get(0).size(), "the forced timeline does not begin with the undecided view");
     }
 
-    private static void endsOnOneLine(SimResult result, long seed) {
+    private static void endsOnOneTimeline(SimResult result, long seed) {
         Map<String, View> last = new java.util.TreeMap<>();
         result.history().all(Event.Began.class).forEach(e -> last.put(e.at().name(), e.view()));
         for (Event event : result.history().events()) {
@@ -320,9 +321,10 @@ class ForceTest {
                 last.put(installed.at().name(), installed.view());
             }
         }
-        assertEquals(1, last.values().stream().map(View::line).distinct().count(), last + ", seed " + seed);
+        assertEquals(1, last.values().stream().map(View::timeline).distinct().count(), last + ", seed " + seed);
         boolean wasForced = !forced(result).isEmpty();
         assertTrue(
-                !wasForced || last.values().stream().allMatch(v -> View.forces(v.line()) > 0), last + ", seed " + seed);
+                !wasForced || last.values().stream().allMatch(v -> View.forces(v.timeline()) > 0),
+                last + ", seed " + seed);
     }
 }

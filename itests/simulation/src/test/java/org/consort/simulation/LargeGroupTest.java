@@ -141,7 +141,7 @@ class LargeGroupTest {
         View view = sim.view("a").orElseThrow();
         ByteBuffer refusal = new ByteWriter()
                 .putByte(3)
-                .putLong(view.line())
+                .putLong(view.timeline())
                 .putLong(2)
                 .putLong(0)
                 .buffer();

@@ -31,9 +31,10 @@ class MinorityLossTest {
 
     /**
      * A node whose clock was set back and whose disk was full used the incarnation of a dead member again (317). The
-     * founder alone had a vote (95). A member that had two views to commit gave a vote only to the joiner of the second
-     * (153). Suspected members that were heard again kept no votes (801). After an outage, the first members with links
-     * took the votes of the others (538). Joiners gave up when their sponsor died, and counted as dead voters (633).
+     * bootstrap node alone had a vote (95). A member that had two views to commit gave a vote only to the joiner of the
+     * second (153). Suspected members that were heard again kept no votes (801). After an outage, the first members
+     * with links took the votes of the others (538). Joiners gave up when their sponsor died, and counted as dead
+     * voters (633).
      */
     @ParameterizedTest
     @ValueSource(longs = {5_000_317, 7_000_095, 8_000_153, 8_000_801, 1_755_800_963_312_538L, 1_755_800_963_312_633L})

@@ -48,7 +48,7 @@ class ModuleVersionsTest {
 
     @Test
     void a_member_stays_in_the_view_while_higher_versions_come_beside_the_old_versions_and_go_again() {
-        found(a, b, c);
+        bootstrap(a, b, c);
         MemberId before = group(b).self();
         for (Module module :
                 b.modules().stream().filter(each -> !each.equals(QUORUM)).toList()) {
@@ -68,7 +68,7 @@ class ModuleVersionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_node_without_its_last_protocol_joins_the_group_on_another_protocol(boolean restarts) {
-        found(a, b, c);
+        bootstrap(a, b, c);
         finish(c.uninstall(RING, 1));
         awaitServing(a, b);
         ask(a, group -> group.changeStack(ProtocolStack.of("quorum")));
@@ -83,7 +83,7 @@ class ModuleVersionsTest {
     @Test
     void a_node_that_can_not_read_its_log_joins_a_group_that_no_longer_has_a_log() {
         settings = settings.protocol("quorum").with("quorum.storage", "durable");
-        found(a, b, c);
+        bootstrap(a, b, c);
         finish(c.uninstall(QUORUM, 1));
         await(() -> group(c).stateDetail().contains("waits for protocol 'quorum'"));
         awaitServing(a, b);
@@ -96,7 +96,7 @@ class ModuleVersionsTest {
     @Test
     void a_node_without_its_protocol_keeps_its_log_until_the_protocol_is_installed() {
         settings = settings.protocol("quorum").with("quorum.storage", "durable");
-        found(a);
+        bootstrap(a);
         finish(a.uninstall(QUORUM, 1));
         a.kill(false);
         a.start(settings);
@@ -108,13 +108,14 @@ class ModuleVersionsTest {
     }
 
     @Test
-    void a_node_without_its_protocol_does_not_found_the_group_and_says_why() {
-        found(a);
+    void a_node_without_its_protocol_does_not_bootstrap_the_group_and_says_why() {
+        bootstrap(a);
         finish(a.uninstall(RING, 1));
         a.kill(false);
         a.start(settings);
         pass(10_000);
-        assertTrue(group(a).stateDetail().contains("can't found the group without protocol 'ring'"), this::describe);
+        assertTrue(
+                group(a).stateDetail().contains("can't bootstrap the group without protocol 'ring'"), this::describe);
 
         finish(a.install(RING, 2));
         await(() -> group(a).state() == Group.State.ACTIVE);
@@ -124,7 +125,7 @@ class ModuleVersionsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 4, 8, 100})
     void a_change_to_a_durable_stack_does_not_wait_for_a_missing_model(int offsetTenthsOfMillis) {
-        found(a, b);
+        bootstrap(a, b);
         long offsetNanos = offsetTenthsOfMillis * VirtualClock.MILLI / 10;
         site.clock().after(offsetNanos, () -> b.uninstall(DATABASE, 1));
         a.execute(() -> group(a).changeStack(DURABLE));
@@ -134,7 +135,7 @@ class ModuleVersionsTest {
         ask(a, group -> group.get(Database.class).create("later"));
     }
 
-    private void found(SimMachine... machines) {
+    private void bootstrap(SimMachine... machines) {
         settings = settings.seeds(Stream.of(machines).map(SimMachine::address).toArray(String[]::new));
         Stream.of(machines).forEach(machine -> machine.start(settings));
         await(() -> areTogether(machines));

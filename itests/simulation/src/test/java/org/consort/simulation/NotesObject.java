@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.service.Incremental;
 import org.consort.service.Replicated;
 
-/** Keeps notes. The state has a name, which the member chooses that founds the service. */
+/** Keeps notes. The state has a name, which the member chooses that bootstraps the service. */
 class NotesObject implements Notebook, Replicated {
 
     String lineage;

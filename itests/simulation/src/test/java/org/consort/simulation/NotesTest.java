@@ -38,7 +38,7 @@ class NotesTest {
         String what = done[0] + " calls, " + done[1] + " reads, " + done[2] + " lineages, " + done[3] + " compared";
         System.out.println("notes: " + what);
         assertTrue(done[0] > 200 * seeds && done[1] > 20 * seeds && done[3] > 4 * seeds, what);
-        assertTrue(done[2] < 4 * seeds, "founded anew too often: " + what);
+        assertTrue(done[2] < 4 * seeds, "bootstrapped anew too often: " + what);
     }
 
     @Test

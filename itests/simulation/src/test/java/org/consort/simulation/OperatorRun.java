@@ -674,7 +674,7 @@ final class OperatorRun {
                 .with("suspicion.timeout.ms", "250")
                 .with("heartbeat.ms", "40")
                 .with("join.retry.ms", "40")
-                .with("found.delay.ms", "200")
+                .with("bootstrap.delay.ms", "200")
                 .with("damping.ms", String.valueOf(dampingMillis))
                 .with("replace.limit.ms", random.chance(0.5) ? "2000" : "8000");
         for (Map.Entry<String, String> setting : stack.settings().entrySet()) {

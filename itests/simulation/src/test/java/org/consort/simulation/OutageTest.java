@@ -278,7 +278,7 @@ class OutageTest {
                         List<Member> members = new ArrayList<>(view.members());
                         members.add(new Member(view.nextOrdinal(), id, Map.of(), Map.of()));
                         arguments[0] = new View(
-                                view.line(),
+                                view.timeline(),
                                 view.number(),
                                 view.index(),
                                 view.policy(),

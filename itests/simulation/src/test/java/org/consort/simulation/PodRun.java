@@ -54,7 +54,7 @@ final class PodRun {
         final GroupSettings settings;
 
         Contract(GroupSettings settings) {
-            this.settings = settings.seeds("dns:shop:7800").with("found.quorum", "2");
+            this.settings = settings.seeds("dns:shop:7800").with("bootstrap.quorum", "2");
         }
     }
 

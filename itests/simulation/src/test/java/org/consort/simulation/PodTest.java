@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class PodTest {
 
     private static final GroupSettings DEFAULT_POLICY =
-            GroupSettings.named("shop").seeds("dns:shop:7800").with("found.quorum", "2");
+            GroupSettings.named("shop").seeds("dns:shop:7800").with("bootstrap.quorum", "2");
 
     @AutoClose
     private final SimSite site =
@@ -132,7 +132,7 @@ class PodTest {
     }
 
     @Test
-    void two_voters_with_empty_volumes_found_no_group_while_dns_hides_the_third_voter() {
+    void two_voters_with_empty_volumes_bootstrap_no_group_while_dns_hides_the_third_voter() {
         settings = Contract.CONSISTENT.settings;
         list("shop-0", "shop-1");
         start("shop-0", "shop-1");

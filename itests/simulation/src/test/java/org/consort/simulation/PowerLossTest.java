@@ -8,22 +8,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Machines lose power, all but one of them, and each node knows only some of the others as seeds. The nodes that return
- * must find the one that still has the group's state, and must not found another group.
+ * must find the one that still has the group's state, and must not bootstrap another group.
  */
 class PowerLossTest {
 
     @FixedSeeds(200)
-    void the_group_on_the_ring_is_not_founded_again(Seeds.Chunk seeds) {
+    void the_group_on_the_ring_is_not_bootstrapped_again(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.POWER_LOSS::pass);
     }
 
     @FixedSeeds(200)
-    void the_group_on_the_quorum_protocol_is_not_founded_again(Seeds.Chunk seeds) {
+    void the_group_on_the_quorum_protocol_is_not_bootstrapped_again(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.POWER_LOSS::pass);
     }
 
     @FixedSeeds(200)
-    void a_group_with_logs_on_disk_is_not_founded_again(Seeds.Chunk seeds) {
+    void a_group_with_logs_on_disk_is_not_bootstrapped_again(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.DURABLE_SEEDS::pass);
     }
 
@@ -54,7 +54,7 @@ class PowerLossTest {
 
     @Test
     @Tag("full")
-    void no_group_is_founded_again_with_fresh_seeds() {
+    void no_group_is_bootstrapped_again_with_fresh_seeds() {
         Seeds.fresh("ring POWER_LOSS", 40).forEach(RingRuns.POWER_LOSS::pass);
         Seeds.fresh("quorum DURABLE_SEEDS", 40).forEach(QuorumRuns.DURABLE_SEEDS::pass);
     }

@@ -161,14 +161,14 @@ class ProtocolExceptionTest {
 
     /** The simulator's own rules allow losses after a forced change. */
     static void assertNothingIsLost(History history, long seed) {
-        assertFalse(history.all(Event.FinalState.class).isEmpty(), "the group was founded again, seed " + seed);
+        assertFalse(history.all(Event.FinalState.class).isEmpty(), "the group was bootstrapped again, seed " + seed);
         long acknowledged = 0;
-        Set<Long> lines = new HashSet<>();
+        Set<Long> timelines = new HashSet<>();
         for (Event event : history.events()) {
             if (event instanceof Event.Settled settled && settled.outcome() instanceof Outcome.Done<?> done) {
                 acknowledged = Math.max(acknowledged, done.receipt().index());
             } else if (event instanceof Event.Began began
-                    && lines.add(began.view().line())) {
+                    && timelines.add(began.view().timeline())) {
                 assertTrue(began.view().index() > acknowledged, "entries are lost, seed " + seed);
             }
         }
@@ -212,7 +212,7 @@ class ProtocolExceptionTest {
         }
 
         @Override
-        public void founded(VirtualClock clock) {
+        public void bootstrapped(VirtualClock clock) {
             Process a = processes.get("a");
             clock.after(correctedMillis * VirtualClock.MILLI, () -> isCorrected = true);
             a.after(

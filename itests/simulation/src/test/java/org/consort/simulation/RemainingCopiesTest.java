@@ -92,7 +92,7 @@ class RemainingCopiesTest {
 
         result.orThrow("seed " + schedule.seed());
         List<Event.FinalState> finalState = result.history().all(Event.FinalState.class);
-        // If the group had been founded again, none would have been there from the beginning.
+        // If the group had been bootstrapped again, none would have been there from the beginning.
         Set<MemberId> first = result.history().all(Event.Began.class).stream()
                 .filter(began -> began.view().number() <= schedule.members())
                 .map(Event.Began::at)

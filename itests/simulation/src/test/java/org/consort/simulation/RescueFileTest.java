@@ -82,7 +82,7 @@ class RescueFileTest {
         }
 
         @Override
-        public void founded(VirtualClock clock) {
+        public void bootstrapped(VirtualClock clock) {
             clock.after(updatedMillis * VirtualClock.MILLI, () -> isUpdated = true);
         }
 

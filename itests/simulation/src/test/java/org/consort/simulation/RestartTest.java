@@ -513,7 +513,7 @@ class RestartTest {
                 .has(
                         "a",
                         status -> status.has(Kind.OTHER_GROUP)
-                                && View.forces(status.view().orElseThrow().line()) == 0)
+                                && View.forces(status.view().orElseThrow().timeline()) == 0)
                 .has("c", status -> status.has(Kind.OTHER_GROUP))
                 .run();
     }

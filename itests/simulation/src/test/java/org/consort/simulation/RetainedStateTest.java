@@ -105,7 +105,7 @@ class RetainedStateTest {
                     .map(Event.Began::view)
                     .toList();
             long continued = views.stream()
-                    .filter(view -> view.line() != views.get(0).line())
+                    .filter(view -> view.timeline() != views.get(0).timeline())
                     .mapToLong(View::index)
                     .findFirst()
                     .orElse(Long.MAX_VALUE);
@@ -125,7 +125,7 @@ class RetainedStateTest {
         SimResult result = runs.apply(schedule);
 
         result.orThrow("seed " + seed + ", " + faults);
-        // If the group is founded again, nothing of this is recorded.
+        // If the group is bootstrapped again, nothing of this is recorded.
         List<Event.FinalState> finalState = result.history().all(Event.FinalState.class);
         boolean hasOnlyOneHadIt =
                 members == 1 && result.history().all(Event.Adopted.class).isEmpty();

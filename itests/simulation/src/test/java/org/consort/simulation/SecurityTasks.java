@@ -76,7 +76,7 @@ final class SecurityTasks {
         }
         run.heal();
         rules.configure(intruder, before);
-        intruder.start(run.settings(intruder).with("found", "never"));
+        intruder.start(run.settings(intruder).with("bootstrap", "never"));
         run.pass(1_500);
         intruder.kill(false);
         if (current.level() != SecurityLevel.NONE) {

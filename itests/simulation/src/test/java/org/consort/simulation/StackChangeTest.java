@@ -113,7 +113,7 @@ class StackChangeTest {
                 }
 
                 @Override
-                public void founded(VirtualClock clock) {
+                public void bootstrapped(VirtualClock clock) {
                     Group group = nodes.get("b").group();
                     nodes.get("b")
                             .after(millis, () -> group.changeStack(group.stack().with("resilience", "2")));
@@ -141,7 +141,7 @@ class StackChangeTest {
     }
 
     @Test
-    void a_node_that_opens_its_channel_again_founds_no_second_group() {
+    void a_node_that_opens_its_channel_again_bootstraps_no_second_group() {
         RingRuns.TRANSPORTS.pass(11);
     }
 

@@ -39,10 +39,10 @@ class SuspendTest {
             .with("suspicion.timeout.ms", "250")
             .with("heartbeat.ms", "40")
             .with("join.retry.ms", "40")
-            .with("found.delay.ms", "0");
+            .with("bootstrap.delay.ms", "0");
 
     @BeforeEach
-    void found() {
+    void bootstrap() {
         start(a, b, c);
         write(a, "old");
     }
@@ -81,8 +81,8 @@ class SuspendTest {
     }
 
     @Test
-    void found_always_does_not_continue_with_an_older_state() {
-        suspend(a, 5_000, settings.with("found", "always"));
+    void bootstrap_always_does_not_continue_with_an_older_state() {
+        suspend(a, 5_000, settings.with("bootstrap", "always"));
         write(b, "new");
         suspend(b, 6_000, settings);
         suspend(c, 6_000, settings);
@@ -114,7 +114,7 @@ class SuspendTest {
         suspend(c, FOREVER, settings);
         Path blocked = block(a);
         a.restore(new byte[100]);
-        suspend(a, 100, settings.with("found", "always"));
+        suspend(a, 100, settings.with("bootstrap", "always"));
         pass(2_000);
         assertEquals(Group.State.LEFT, group(a).state(), group(a).stateDetail());
         if (isRefreshed) {

@@ -345,7 +345,7 @@ class VersionLevelsTest {
         }
 
         @Override
-        public void founded(VirtualClock clock) {
+        public void bootstrapped(VirtualClock clock) {
             steps.forEach(step -> clock.after(step.atMillis() * VirtualClock.MILLI, () -> {
                 steps.remove(step);
                 step.action().run();

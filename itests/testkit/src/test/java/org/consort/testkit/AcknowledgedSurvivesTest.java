@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Three members, of which a acknowledges two submissions. In the end, c continues on a new line with a state that has
- * one or both.
+ * Three members, of which a acknowledges two submissions. In the end, c continues on a new timeline with a state that
+ * has one or both.
  */
 class AcknowledgedSurvivesTest {
 
@@ -79,10 +79,10 @@ class AcknowledgedSurvivesTest {
         return new Event.Ended(member, Event.How.CRASHED);
     }
 
-    private static View view(long line, long number, MemberId... ids) {
+    private static View view(long timeline, long number, MemberId... ids) {
         List<Member> members = Arrays.stream(ids)
                 .map(id -> new Member(List.of(A, B, C).indexOf(id), id, Map.of(), Map.of()))
                 .toList();
-        return new View(line, number, number, View.Policy.MAJORITY, List.of(), 3, members);
+        return new View(timeline, number, number, View.Policy.MAJORITY, List.of(), 3, members);
     }
 }

@@ -73,7 +73,7 @@ class CallsExactlyOnceTest {
     }
 
     @Test
-    void what_was_founded_anew_has_a_history_of_its_own() {
+    void what_was_bootstrapped_anew_has_a_history_of_its_own() {
         calls.called("e");
         calls.acknowledged("e", new CallsExactlyOnce.Told("two", 1, "e"), 40);
         calls.read("x", "two", List.of("e"), 50);

@@ -98,12 +98,12 @@ class PlantedHistoryTest {
     }
 
     @Test
-    void what_came_before_a_new_line_is_checked_by_the_strict_rules() {
+    void what_came_before_a_new_timeline_is_checked_by_the_strict_rules() {
         Event.Delivered last = good.all(Event.Delivered.class).get(9);
         good.add(new Event.Settled(last.at(), last.tag(), acknowledged(last.index() + 1)));
         View view = good.all(Event.Installed.class).get(0).view();
-        View next =
-                new View(view.line() + 1, 9, 999, view.policy(), view.quorumOf(), view.nextOrdinal(), view.members());
+        View next = new View(
+                view.timeline() + 1, 9, 999, view.policy(), view.quorumOf(), view.nextOrdinal(), view.members());
         MemberId other = good.alive().stream()
                 .filter(member -> !member.equals(last.at()))
                 .findFirst()

@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 
 class RemainingCopiesContinueTest {
 
-    private static final long LINE = 7;
+    private static final long TIMELINE = 7;
 
     private final History history = new History(new History.Rules(true, false));
 
     @Test
     void half_of_the_view_may_continue_when_the_rest_has_ended() {
-        install('a', LINE, 1, "abcd");
-        install('b', LINE, 1, "abcd");
+        install('a', TIMELINE, 1, "abcd");
+        install('b', TIMELINE, 1, "abcd");
         crash("cd");
         force('a', 2);
 
@@ -33,8 +33,8 @@ class RemainingCopiesContinueTest {
 
     @Test
     void a_group_of_which_nobody_has_ended_has_to_continue_without_this() {
-        install('a', LINE, 1, "abc");
-        install('b', LINE, 1, "abc");
+        install('a', TIMELINE, 1, "abc");
+        install('b', TIMELINE, 1, "abc");
         force('a', 2);
 
         assertCaught(true);
@@ -42,22 +42,22 @@ class RemainingCopiesContinueTest {
 
     @Test
     void if_a_majority_is_alive_nothing_that_was_delivered_is_lost() {
-        install('a', LINE, 1, "abc");
-        install('b', LINE, 1, "abc");
+        install('a', TIMELINE, 1, "abc");
+        install('b', TIMELINE, 1, "abc");
         deliver('c', 4);
         crash("c");
         force('a', 5);
         assertCaught(false);
 
         deliver('b', 9);
-        install('b', LINE + 2, 8, "b");
+        install('b', TIMELINE + 2, 8, "b");
         assertCaught(true);
     }
 
     @Test
     void nobody_who_is_alive_is_in_a_later_view() {
-        install('a', LINE, 1, "abcde");
-        install('b', LINE, 2, "bcde");
+        install('a', TIMELINE, 1, "abcde");
+        install('b', TIMELINE, 2, "bcde");
         crash("cde");
         force('a', 2);
 
@@ -66,10 +66,10 @@ class RemainingCopiesContinueTest {
 
     @Test
     void views_that_only_the_forced_member_has_may_not_have_been_decided() {
-        install('b', LINE, 1, "abcd");
-        install('a', LINE, 1, "abcd");
+        install('b', TIMELINE, 1, "abcd");
+        install('a', TIMELINE, 1, "abcd");
         crash("cd");
-        install('a', LINE + 1, 2, "abd");
+        install('a', TIMELINE + 1, 2, "abd");
         force('a', 3);
 
         assertCaught(false);
@@ -77,21 +77,21 @@ class RemainingCopiesContinueTest {
 
     @Test
     void another_member_may_be_in_a_view_that_the_forced_member_held_undelivered() {
-        install('a', LINE, 1, "abcde");
-        install('b', LINE, 2, "abcd");
+        install('a', TIMELINE, 1, "abcde");
+        install('b', TIMELINE, 2, "abcd");
         crash("cde");
-        install('a', LINE + 1, 2, "abcd");
+        install('a', TIMELINE + 1, 2, "abcd");
         force('a', 3);
 
         assertCaught(false);
     }
 
     @Test
-    void a_new_line_that_no_member_begins_alone_is_checked_at_its_first_view() {
-        install('a', LINE, 1, "abcde");
-        install('b', LINE, 2, "abcd");
+    void a_new_timeline_that_no_member_begins_alone_is_checked_at_its_first_view() {
+        install('a', TIMELINE, 1, "abcde");
+        install('b', TIMELINE, 2, "abcd");
         crash("cde");
-        install('a', LINE + 1, 2, "ab");
+        install('a', TIMELINE + 1, 2, "ab");
 
         assertCaught(true);
     }
@@ -110,15 +110,15 @@ class RemainingCopiesContinueTest {
     }
 
     private void force(char at, long number) {
-        install(at, LINE + 1, number, String.valueOf(at));
+        install(at, TIMELINE + 1, number, String.valueOf(at));
     }
 
-    private void install(char at, long line, long number, String names) {
+    private void install(char at, long timeline, long number, String names) {
         List<Member> members = new ArrayList<>();
         for (char name : names.toCharArray()) {
             members.add(new Member(name - 'a', id(name), Map.of(), Map.of()));
         }
-        View view = new View(line, number, number, View.Policy.MAJORITY, List.of(), 9, members);
+        View view = new View(timeline, number, number, View.Policy.MAJORITY, List.of(), 9, members);
         history.add(new Event.Installed(id(at), view, 1));
     }
 

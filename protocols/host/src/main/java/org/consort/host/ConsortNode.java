@@ -107,7 +107,7 @@ public final class ConsortNode implements Node {
 
     /**
      * Like {@link #join}, but the protocol in the settings need not be installed, because the group may have another
-     * protocol by now. Without that protocol, this node does not found the group. The modules must be
+     * protocol by now. Without that protocol, this node does not bootstrap the group. The modules must be
      * {@linkplain ModuleRegistry#isDynamic dynamic}.
      */
     public Group joinWithAnyProtocol(GroupSettings group) {
@@ -192,16 +192,16 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Checks that this node could found the group, so that a typing error is found now, and not when all other nodes
-     * are down.
+     * Checks that this node could bootstrap the group, so that a typing error is found now, and not when all other
+     * nodes are down.
      *
      * @throws IllegalArgumentException if the protocol refuses its settings
      */
     static void checkProtocol(GroupSettings asked, HostSettings checked, ProtocolFactory factory) {
-        Member founder = new Member(0, new MemberId("founder", 1), Map.of(), Map.of());
+        Member bootstrapNode = new Member(0, new MemberId("first", 1), Map.of(), Map.of());
         factory.validate(
                 protocolSettings(asked),
-                new View(1, 1, 1, checked.policy(), checked.staticMembers(), 1, List.of(founder)));
+                new View(1, 1, 1, checked.policy(), checked.staticMembers(), 1, List.of(bootstrapNode)));
     }
 
     private static Settings protocolSettings(GroupSettings asked) {

@@ -35,7 +35,7 @@ class ConfiguredTlsTest {
     private void assertPlainTransportIsNotAnswered() {
         long frames = cluster.transport("a").frames;
         cluster.transports = List.of("test");
-        cluster.settings = cluster.settings.transport("test").seeds("at-a").with("found", "never");
+        cluster.settings = cluster.settings.transport("test").seeds("at-a").with("bootstrap", "never");
         Group stranger = cluster.start("stranger");
         cluster.network.run(5_000);
         assertEquals(Group.State.JOINING, stranger.state());

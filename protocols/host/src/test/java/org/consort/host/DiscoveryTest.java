@@ -30,9 +30,9 @@ class DiscoveryTest {
 
     @Test
     @Tag("full")
-    void five_nodes_that_start_at_once_and_are_known_bit_by_bit_found_one_group() {
+    void five_nodes_that_start_at_once_and_are_known_bit_by_bit_bootstrap_one_group() {
         for (long seed = 1; seed <= 300; seed++) {
-            assertEquals(1, founded(seed, 3).size(), "groups founded with seed " + seed);
+            assertEquals(1, bootstrapped(seed, 3).size(), "groups bootstrapped with seed " + seed);
         }
     }
 
@@ -41,18 +41,18 @@ class DiscoveryTest {
     void with_a_quorum_below_half_of_them_there_can_be_two() {
         int most = 0;
         for (long seed = 1; seed <= 300 && most < 2; seed++) {
-            most = Math.max(most, founded(seed, 2).size());
+            most = Math.max(most, bootstrapped(seed, 2).size());
         }
         assertEquals(2, most);
     }
 
-    /** The lines that the first views of five nodes are of. */
-    private static Set<Long> founded(long seed, int quorum) {
+    /** The timelines that the first views of five nodes are of. */
+    private static Set<Long> bootstrapped(long seed, int quorum) {
         Random random = new Random(seed);
         TestCluster cluster = new TestCluster();
-        cluster.settings = cluster.settings.seeds("dns:all:1").with("found.quorum", String.valueOf(quorum));
+        cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", String.valueOf(quorum));
         // The delay would hide the race.
-        cluster.settings = cluster.settings.with("found.delay.ms", "0");
+        cluster.settings = cluster.settings.with("bootstrap.delay.ms", "0");
         Map<String, Long> known = new HashMap<>();
         cluster.network.names = (node, host) -> {
             List<String> now = NODES.stream()
@@ -64,24 +64,25 @@ class DiscoveryTest {
                     .toList();
             return now;
         };
-        Set<Long> lines = new TreeSet<>();
+        Set<Long> timelines = new TreeSet<>();
         for (String name : NODES) {
             cluster.network.after(
-                    random.nextLong(100 * TestNetwork.MILLI), () -> firstView(cluster.start(name, name + ":1"), lines));
+                    random.nextLong(100 * TestNetwork.MILLI),
+                    () -> firstView(cluster.start(name, name + ":1"), timelines));
         }
         cluster.network.run(200);
         cluster.awaitTogether(NODES.stream().map(name -> name + ":1").toArray(String[]::new));
-        return lines;
+        return timelines;
     }
 
-    private static void firstView(Group group, Set<Long> lines) {
+    private static void firstView(Group group, Set<Long> timelines) {
         group.listen(new GroupListener() {
             private boolean seen;
 
             @Override
             public void onView(View view) {
                 if (!seen) {
-                    lines.add(view.line());
+                    timelines.add(view.timeline());
                 }
                 seen = true;
             }
@@ -91,7 +92,7 @@ class DiscoveryTest {
     @Test
     void a_node_whose_address_changed_is_found_where_the_name_leads_now() {
         TestCluster cluster = new TestCluster();
-        cluster.settings = cluster.settings.seeds("dns:all:1").with("found.quorum", "2");
+        cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", "2");
         cluster.network.names = (node, host) -> List.of("at-a", "at-b");
         cluster.start("a", "a:1");
         cluster.start("b", "b:1");
@@ -105,7 +106,7 @@ class DiscoveryTest {
     @Test
     void a_name_that_leads_nowhere_yet_is_told_and_asked_again() {
         TestCluster cluster = new TestCluster();
-        cluster.settings = cluster.settings.seeds("dns:all:1").with("found.quorum", "1");
+        cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", "1");
         Group a = cluster.start("a", "a:1");
         cluster.network.run(3_000);
         assertEquals(Group.State.JOINING, a.state());
@@ -118,7 +119,7 @@ class DiscoveryTest {
     @Test
     void too_few_that_have_met_wait_and_say_for_how_many() {
         TestCluster cluster = new TestCluster();
-        cluster.settings = cluster.settings.seeds("dns:all:1").with("found.quorum", "3");
+        cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", "3");
         cluster.network.names = (node, host) -> List.of("at-a", "at-b");
         Group a = cluster.start("a", "a:1");
         cluster.start("b", "b:1");
@@ -131,7 +132,7 @@ class DiscoveryTest {
     void a_file_is_read_again_for_each_round(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("seeds");
         TestCluster cluster = new TestCluster();
-        cluster.settings = cluster.settings.seeds("file:" + file).with("found.quorum", "2");
+        cluster.settings = cluster.settings.seeds("file:" + file).with("bootstrap.quorum", "2");
         Group a = cluster.start("a");
         Group b = cluster.start("b");
         cluster.network.run(1_000);
@@ -139,20 +140,20 @@ class DiscoveryTest {
 
         Files.writeString(file, "\ufeff# who may be there\nat-a\n\nat-b # the other\n");
         cluster.awaitTogether("a", "b");
-        assertEquals(a.view().line(), b.view().line());
+        assertEquals(a.view().timeline(), b.view().timeline());
     }
 
     /** The nodes tell each other which addresses they know, and must not keep the wrong one alive in this way. */
     @ParameterizedTest
     @ValueSource(ints = {50, 1_000, 10_000, 40_000})
     @Tag("full")
-    void a_wrong_address_blocks_the_founding_only_until_the_file_is_corrected(int millis, @TempDir Path folder)
+    void a_wrong_address_blocks_the_bootstrapping_only_until_the_file_is_corrected(int millis, @TempDir Path folder)
             throws Exception {
         for (long seed = 1; seed <= 20; seed++) {
             Random random = new Random(seed);
             Path file = Files.writeString(folder.resolve("seeds"), "at-a\nat-b\nat-c\nat-gone\n");
             TestCluster cluster = new TestCluster();
-            cluster.settings = cluster.settings.seeds("file:" + file).with("found.quorum", "3");
+            cluster.settings = cluster.settings.seeds("file:" + file).with("bootstrap.quorum", "3");
             for (String name : List.of("a", "b", "c")) {
                 cluster.network.cut("at-" + name, "at-gone");
                 cluster.network.after(random.nextLong(5_000 * TestNetwork.MILLI), () -> cluster.start(name));
@@ -170,7 +171,7 @@ class DiscoveryTest {
 
     @Test
     void settings_that_make_no_sense_are_refused_with_what_to_write() {
-        refused("found.quorum", List.of("dns:all:1"), "");
+        refused("bootstrap.quorum", List.of("dns:all:1"), "");
         refused("dns:HOST:PORT", List.of("dns:all"), "2");
         refused("file:/PATH", List.of("file:seeds"), "2");
         refused("Remove the setting", List.of("at-a"), "2");
@@ -189,7 +190,7 @@ class DiscoveryTest {
         TestCluster cluster = new TestCluster();
         cluster.settings = cluster.settings.seeds(seeds.toArray(new String[0]));
         if (!quorum.isEmpty()) {
-            cluster.settings = cluster.settings.with("found.quorum", quorum);
+            cluster.settings = cluster.settings.with("bootstrap.quorum", quorum);
         }
         String said = assertThrows(IllegalArgumentException.class, () -> cluster.start("a"))
                 .getMessage();

@@ -115,7 +115,7 @@ class EjectionTest {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.startAll("a", "b", "c");
         add(cluster, "a", "kept");
-        long line = cluster.group("a").view().line();
+        long timeline = cluster.group("a").view().timeline();
 
         List.of("a", "b", "c").forEach(name -> ejectSelf(cluster, name));
         cluster.awaitTogether("a");
@@ -123,7 +123,7 @@ class EjectionTest {
         add(cluster, "a", "goes on");
         cluster.network.run(100);
 
-        assertEquals(line, cluster.group("a").view().line());
+        assertEquals(timeline, cluster.group("a").view().timeline());
         for (String name : List.of("a", "b", "c")) {
             assertEquals(List.of("kept", "goes on"), cluster.history(name).entries, name);
         }

@@ -11,7 +11,7 @@ class FullLinkTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void a_group_is_founded_and_carries_a_state_over_links_with_little_room(int room) {
+    void a_group_is_bootstrapped_and_carries_a_state_over_links_with_little_room(int room) {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.network.room = room;
         cluster.startAll("a", "b");

@@ -31,7 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group stays the same group, with everything that it has ordered, whoever founded it and whoever comes back. */
+/**
+ * A group stays the same group, with everything that it has ordered, whoever bootstrapped it and whoever comes back.
+ */
 class GroupIdentityTest {
 
     /**
@@ -58,7 +60,7 @@ class GroupIdentityTest {
     }
 
     @Test
-    void a_founder_without_seeds_joins_the_remaining_member_after_a_restart() {
+    void a_bootstrap_node_without_seeds_joins_the_remaining_member_after_a_restart() {
         TestCluster cluster = new TestCluster();
         cluster.network.keepsFiles = true;
         cluster.startAll("a");
@@ -85,7 +87,7 @@ class GroupIdentityTest {
 
         Group a = cluster.start("a");
         cluster.network.await("a is a member", () -> a.state() == Group.State.ACTIVE);
-        assertEquals(cluster.group("b").view().line(), a.view().line());
+        assertEquals(cluster.group("b").view().timeline(), a.view().timeline());
     }
 
     @Test
@@ -114,7 +116,7 @@ class GroupIdentityTest {
     }
 
     @Test
-    void a_first_seed_that_left_last_founds_the_group_again_alone() {
+    void a_first_seed_that_left_last_bootstraps_the_group_again_alone() {
         TestCluster cluster = new TestCluster("a");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b");
@@ -131,7 +133,7 @@ class GroupIdentityTest {
      */
     @ParameterizedTest
     @CsvSource({"true, 0", "false, 0", "true, 5170", "false, 5170", "false, 725000"})
-    void the_only_seed_founds_no_second_group_when_it_restarts_without_files(boolean leaves, long downMillis) {
+    void the_only_seed_bootstraps_no_second_group_when_it_restarts_without_files(boolean leaves, long downMillis) {
         TestCluster cluster = new TestCluster("a");
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");
@@ -182,7 +184,7 @@ class GroupIdentityTest {
     /** A dial of c takes longer than the first seed listens. */
     @ParameterizedTest
     @ValueSource(longs = {5_000, 5_700, 6_400})
-    void a_node_that_is_not_a_member_finds_the_seed_before_it_founds(long downMillis) {
+    void a_node_that_is_not_a_member_finds_the_seed_before_it_bootstraps(long downMillis) {
         TestCluster cluster = new TestCluster("a");
         cluster.network.dialTimeoutNanos = 2_000 * TestNetwork.MILLI;
         cluster.startAll("a");
@@ -203,10 +205,10 @@ class GroupIdentityTest {
     }
 
     @Test
-    void two_groups_that_were_founded_separately_and_have_entries_both_remain_and_say_so() {
+    void two_groups_that_were_bootstrapped_separately_and_have_entries_both_remain_and_say_so() {
         TestCluster cluster = new TestCluster("a", "b");
         cluster.network.cutBoth("at-a", "at-b");
-        cluster.settings = cluster.settings.with("found", "always");
+        cluster.settings = cluster.settings.with("bootstrap", "always");
         Group a = cluster.start("a");
         Group b = cluster.start("b");
         cluster.awaitTogether("a");
@@ -216,7 +218,7 @@ class GroupIdentityTest {
 
         cluster.network.heal();
         cluster.network.run(60_000);
-        assertNotEquals(a.view().line(), b.view().line());
+        assertNotEquals(a.view().timeline(), b.view().timeline());
         assertEquals(List.of("one"), cluster.history("a").entries);
         assertEquals(List.of("other"), cluster.history("b").entries);
     }
@@ -244,7 +246,7 @@ class GroupIdentityTest {
     /** A refused connection is no answer. The others may have the group's state. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_node_that_restarts_behind_a_firewall_founds_no_second_group(boolean hasLeft) {
+    void a_node_that_restarts_behind_a_firewall_bootstraps_no_second_group(boolean hasLeft) {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b", "c");
@@ -266,7 +268,7 @@ class GroupIdentityTest {
     }
 
     /**
-     * An old process may still be ending, or a backup may run. Without its last view, the node would found another
+     * An old process may still be ending, or a backup may run. Without its last view, the node would bootstrap another
      * group.
      */
     @Test
@@ -294,7 +296,7 @@ class GroupIdentityTest {
     /** It can't know who may have the group's state. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_node_whose_last_view_is_damaged_or_gone_founds_no_second_group(boolean isGone) throws IOException {
+    void a_node_whose_last_view_is_damaged_or_gone_bootstraps_no_second_group(boolean isGone) throws IOException {
         TestCluster cluster = new TestCluster("a");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b");
@@ -403,7 +405,7 @@ class GroupIdentityTest {
         cluster.awaitTogether("a", "b");
     }
 
-    /** A typing error in its seeds had a node found a group of its own. */
+    /** A typing error in its seeds had a node bootstrap a group of its own. */
     @Test
     void corrected_seeds_lead_a_member_to_the_other_group() {
         for (boolean isEmpty : new boolean[] {true, false}) {
@@ -453,7 +455,7 @@ class GroupIdentityTest {
 
     /** All processes were killed, so the group is lost. It begins again when all are back and nobody has it. */
     @Test
-    void former_members_found_the_group_again_when_all_have_said_that_it_is_gone() {
+    void former_members_bootstrap_the_group_again_when_all_have_said_that_it_is_gone() {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b", "c");
@@ -472,7 +474,7 @@ class GroupIdentityTest {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.network.cutBoth("at-a", "at-c");
         cluster.network.cutBoth("at-b", "at-c");
-        cluster.settings = cluster.settings.with("found", "always");
+        cluster.settings = cluster.settings.with("bootstrap", "always");
         cluster.startAll("a", "b");
         cluster.start("c");
         cluster.awaitTogether("c");
@@ -487,7 +489,7 @@ class GroupIdentityTest {
     void two_groups_with_entries_of_their_own_both_stay_and_say_so() {
         TestCluster cluster = new TestCluster("a", "b");
         cluster.network.cutBoth("at-a", "at-b");
-        cluster.settings = cluster.settings.with("found", "always");
+        cluster.settings = cluster.settings.with("bootstrap", "always");
         cluster.startAll("a");
         cluster.start("b");
         cluster.awaitTogether("b");
@@ -540,28 +542,28 @@ class GroupIdentityTest {
         assertEquals(Set.of("a", "b", "c"), d.state().otherNames());
     }
 
-    /** The node whose name comes first would found the group, but can't. */
+    /** The node whose name comes first would bootstrap the group, but can't. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_node_that_cannot_found_the_group_leaves_it_to_another_one(boolean never) {
+    void a_node_that_cannot_bootstrap_the_group_leaves_it_to_another_one(boolean never) {
         TestCluster cluster = new TestCluster();
         GroupSettings plain = cluster.settings;
         cluster.network.cutBoth("at-a", "at-x");
-        cluster.settings = never ? plain.with("found", "never") : plain.seeds("at-a", "at-x", "at-b");
+        cluster.settings = never ? plain.with("bootstrap", "never") : plain.seeds("at-a", "at-x", "at-b");
         cluster.start("a");
         cluster.settings = plain.seeds("at-b", "at-a");
         cluster.start("b");
         cluster.network.await("a group", () -> cluster.group("b").state() == Group.State.ACTIVE);
     }
 
-    /** Each node could found the group. They write as soon as they are members, so two groups would both stay. */
+    /** Each node could bootstrap the group. They write as soon as they are members, so two groups would both stay. */
     @Test
-    void nodes_that_all_list_themselves_first_found_one_group() {
+    void nodes_that_all_list_themselves_first_bootstrap_one_group() {
         for (long seed = 1; seed <= 300; seed++) {
             Random random = new Random(seed);
             TestCluster cluster = new TestCluster();
             // The delay would hide the race.
-            cluster.settings = cluster.settings.with("found.delay.ms", "0");
+            cluster.settings = cluster.settings.with("bootstrap.delay.ms", "0");
             List<String> names = List.of("a", "b", "c");
             for (String name : names) {
                 List<String> seeds = new ArrayList<>(names);

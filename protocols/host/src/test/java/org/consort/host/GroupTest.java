@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 class GroupTest {
 
     @Test
-    void founds_a_group_of_one_and_orders_its_own_submissions() {
+    void bootstraps_a_group_of_one_and_orders_its_own_submissions() {
         TestCluster cluster = new TestCluster();
         Group group = cluster.start("a");
 
-        cluster.network.await("founding", () -> group.joined().isDone());
+        cluster.network.await("bootstrapping", () -> group.joined().isDone());
         CompletableFuture<Outcome<ByteBuffer>> first = cluster.history("a").add("x");
         cluster.network.await("an outcome", first::isDone);
 
@@ -33,7 +33,7 @@ class GroupTest {
     void a_second_and_a_third_member_join_and_adopt_the_state() {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.start("a");
-        cluster.network.await("founding", () -> cluster.group("a").joined().isDone());
+        cluster.network.await("bootstrapping", () -> cluster.group("a").joined().isDone());
         for (int i = 0; i < 100; i++) {
             cluster.history("a").add("before " + i);
         }

@@ -95,7 +95,7 @@ class IdleGroupTest {
         assertUsualTick("n0", "n1");
     }
 
-    /** A new process at the first seed listens for members only briefly before it founds a group. */
+    /** A new process at the first seed listens for members only briefly before it bootstraps a group. */
     @Test
     void members_keep_the_usual_tick_while_the_first_seed_is_missing() {
         start(3);

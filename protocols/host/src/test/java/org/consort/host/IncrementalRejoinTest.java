@@ -85,9 +85,9 @@ class IncrementalRejoinTest {
     @Test
     void a_member_that_joined_later_refers_the_node_to_an_older_one() {
         cluster.settings = cluster.settings.seeds("at-d", "at-a", "at-b");
-        cluster.settings = cluster.settings.with("found", "always");
+        cluster.settings = cluster.settings.with("bootstrap", "always");
         cluster.startAll("a");
-        cluster.settings = cluster.settings.with("found", "never");
+        cluster.settings = cluster.settings.with("bootstrap", "never");
         cluster.start("b");
         cluster.start("c");
         cluster.awaitTogether("a", "b", "c");
@@ -168,7 +168,8 @@ class IncrementalRejoinTest {
     void members_keep_the_entries_for_a_while_after_the_node_has_reported_its_end() {
         start(true);
         View last = cluster.group("c").view();
-        CrashReport end = new CrashReport(cluster.group("c").self(), 1, last.line(), last.number(), Set.of(), false);
+        CrashReport end =
+                new CrashReport(cluster.group("c").self(), 1, last.timeline(), last.number(), Set.of(), false);
         exclude("c");
         cluster.submit("a", "missed");
         cluster.network.run(500);

@@ -46,7 +46,7 @@ class JoinTest {
         cluster.network.await("a warning", () -> !c.stateDetail().isEmpty());
 
         assertTrue(
-                c.stateDetail().contains("founded with 'policy = static' and 'static.members = a, b, x'"),
+                c.stateDetail().contains("bootstrapped with 'policy = static' and 'static.members = a, b, x'"),
                 c.stateDetail());
         for (String name : List.of("a", "b", "d")) {
             assertEquals("", cluster.group(name).stateDetail(), name);
@@ -141,7 +141,7 @@ class JoinTest {
     }
 
     @Test
-    void a_silent_seed_keeps_the_first_seed_from_founding_unless_it_is_told_to() {
+    void a_silent_seed_keeps_the_first_seed_from_bootstrapping_unless_it_is_told_to() {
         TestCluster cluster = new TestCluster("a", "b");
         cluster.start("b");
         cluster.network.cutBoth("at-a", "at-b");
@@ -336,7 +336,7 @@ class JoinTest {
         cluster.history("a").add("old");
         cluster.network.run(1_000);
         cluster.network.cut("at-c", "at-b");
-        cluster.settings = cluster.settings.with("found", "always");
+        cluster.settings = cluster.settings.with("bootstrap", "always");
         cluster.start("c");
         cluster.network.await(
                 "a restored state", () -> cluster.group("c").stateDetail().contains("waiting for links with b"));
@@ -460,7 +460,7 @@ class JoinTest {
         TestCluster cluster = new TestCluster("a");
         cluster.startAll("a");
         cluster.network.hold("a/consort-orders-transfer");
-        cluster.settings = cluster.settings.with("found", "always");
+        cluster.settings = cluster.settings.with("bootstrap", "always");
 
         Group b = cluster.start("b");
         cluster.network.run(45_000);

@@ -218,7 +218,7 @@ class ProtocolFailureTest {
 
     @Test
     void the_others_continue_if_it_fails_at_one_member() {
-        foundOnFaulty();
+        bootstrapOnFaulty();
         fails = (node, method) -> node.equals("c");
         awaitFailure("c");
         fails = (node, method) -> false;
@@ -227,7 +227,7 @@ class ProtocolFailureTest {
 
     @Test
     void without_a_previous_protocol_the_group_waits_for_an_operator() {
-        foundOnFaulty();
+        bootstrapOnFaulty();
         fails = (node, method) -> true;
         Group a = cluster.group("a");
         cluster.network.await("advice", () -> a.stateDetail().contains("PROTOCOL --force"));
@@ -269,7 +269,7 @@ class ProtocolFailureTest {
 
     @Test
     void the_faulty_bundle_may_be_removed_before_the_force() {
-        foundOnFaulty();
+        bootstrapOnFaulty();
         fails = (node, method) -> true;
         cluster.network.await("advice", () -> cluster.group("a").stateDetail().contains("PROTOCOL --force"));
         cluster.groups.forEach((name, group) -> assertTrue(cluster.replaced(ConsortNode.releaseModule(
@@ -307,7 +307,7 @@ class ProtocolFailureTest {
         return outcome.join();
     }
 
-    private void foundOnFaulty() {
+    private void bootstrapOnFaulty() {
         cluster.settings = new GroupSettings("orders", "faulty", "test", cluster.settings.seeds(), Map.of());
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");

@@ -112,7 +112,7 @@ class RemainingCopiesTest {
     void a_blocked_member_yields_to_newer_retained_state_without_a_file() {
         Group a = cluster.group("a");
         List<Path> files = cluster.rescueFiles("a");
-        StateCopy newer = new StateCopy(StateCopy.Kind.RETAINED, false, a.view().line(), 1, 1_000_000);
+        StateCopy newer = new StateCopy(StateCopy.Kind.RETAINED, false, a.view().timeline(), 1, 1_000_000);
 
         cluster.network.await("a yields", () -> {
             retained = newer;

@@ -212,7 +212,7 @@ class RetainedStateTest {
         cluster.network.await("the denial", () -> a.stateDetail().contains("denies access to this node"));
         assertTrue(a.stateDetail().contains("'security'") && !a.stateDetail().contains("--force"), a.stateDetail());
         cluster.network.await("advice", () -> b.stateDetail().contains("secrets"));
-        assertFalse(b.stateDetail().contains("found=always"), b.stateDetail());
+        assertFalse(b.stateDetail().contains("bootstrap=always"), b.stateDetail());
     }
 
     /** Only c has retained the entry "kept"; d is cut off and lacks it; a and b are dead. */

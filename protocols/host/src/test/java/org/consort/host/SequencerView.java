@@ -98,8 +98,8 @@ final class SequencerView {
             return Optional.empty();
         }
         int own = now.members().get(now.rankOf(self)).ordinal();
-        long line = fork ? now.line() * 31 + own + 1 : now.line();
-        return Optional.of(new View(line, now.number() + 1, index, now.policy(), now.quorumOf(), ordinal, members));
+        long timeline = fork ? now.timeline() * 31 + own + 1 : now.timeline();
+        return Optional.of(new View(timeline, now.number() + 1, index, now.policy(), now.quorumOf(), ordinal, members));
     }
 
     private boolean hasLost(View view) {

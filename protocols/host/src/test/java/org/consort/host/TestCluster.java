@@ -116,7 +116,7 @@ final class TestCluster {
             if (group.state() != Group.State.ACTIVE
                     || group.view().size() != names.length
                     || !group.view().contains(group(names[0]).self())
-                    || group.view().line() != group(names[0]).view().line()) {
+                    || group.view().timeline() != group(names[0]).view().timeline()) {
                 return false;
             }
         }

@@ -140,6 +140,12 @@ record AppendEntries(
 
     static View at(View view, long index) {
         return new View(
-                view.line(), view.number(), index, view.policy(), view.quorumOf(), view.nextOrdinal(), view.members());
+                view.timeline(),
+                view.number(),
+                index,
+                view.policy(),
+                view.quorumOf(),
+                view.nextOrdinal(),
+                view.members());
     }
 }

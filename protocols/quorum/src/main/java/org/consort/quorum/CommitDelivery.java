@@ -26,7 +26,7 @@ final class CommitDelivery {
     private long delivered;
     private long nextIndex;
     private boolean isWitness;
-    private boolean isFounding;
+    private boolean isBootstrapping;
 
     CommitDelivery(RaftContext context, PendingBlocks pending, View view) {
         this.self = context.self();
@@ -49,16 +49,16 @@ final class CommitDelivery {
 
     private void reportVoters(VoterConfiguration stored) {
         if (durable.isDurable()) {
-            isFounding = stored.voters().isEmpty() || stored.stage() == VoterSet.Stage.FOUNDING;
+            isBootstrapping = stored.voters().isEmpty() || stored.stage() == VoterSet.Stage.BOOTSTRAPPING;
             if (!host.isShut()) {
                 host.durable().voters(stored.disks());
             }
         }
     }
 
-    /** Whether the group is, or may be, at {@link VoterSet.Stage#FOUNDING}. */
-    boolean isFounding() {
-        return isFounding;
+    /** Whether the group is, or may be, at {@link VoterSet.Stage#BOOTSTRAPPING}. */
+    boolean isBootstrapping() {
+        return isBootstrapping;
     }
 
     /**

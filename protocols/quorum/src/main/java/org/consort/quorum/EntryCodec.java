@@ -88,6 +88,6 @@ final class EntryCodec {
             in.check(members.get(rank).ordinal() > members.get(rank - 1).ordinal(), "members out of order");
         }
         in.check(members.get(members.size() - 1).ordinal() < nextOrdinal, "an ordinal that is not assigned yet");
-        return new View(like.line(), number, 0, like.policy(), like.quorumOf(), nextOrdinal, members);
+        return new View(like.timeline(), number, 0, like.policy(), like.quorumOf(), nextOrdinal, members);
     }
 }

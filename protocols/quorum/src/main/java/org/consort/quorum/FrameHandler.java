@@ -27,7 +27,7 @@ final class FrameHandler {
 
     void frame(MemberId from, ByteReader in, long nowNanos) {
         int kind = in.getByte();
-        in.check(context.sender().isOf(in.getLong()), "a frame from another line");
+        in.check(context.sender().isOf(in.getLong()), "a frame from another timeline");
         long of = in.getCounter();
         in.check(of < MessageKind.TERM_LIMIT, "a term out of range");
         if (machine.status.isDeparted(from)) {

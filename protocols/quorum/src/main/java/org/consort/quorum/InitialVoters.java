@@ -16,7 +16,7 @@ final class InitialVoters {
 
     private InitialVoters() {}
 
-    /** The voters of a group that is founded, forced, or moved to disk in this view. */
+    /** The voters of a group that is bootstrapped, forced, or moved to disk in this view. */
     static VoterSet of(View view) {
         List<VoterId> ids = view.members().stream().map(VoterId::of).toList();
         boolean isStatic = view.policy() == View.Policy.STATIC;
@@ -24,7 +24,7 @@ final class InitialVoters {
         if (hasOutgrownItsNames || areComplete(ids, view)) {
             return new VoterSet(ids, Stage.FIXED);
         }
-        return new VoterSet(ids, isStatic && view.number() == 1 ? Stage.FOUNDING : Stage.GROWING);
+        return new VoterSet(ids, isStatic && view.number() == 1 ? Stage.BOOTSTRAPPING : Stage.GROWING);
     }
 
     static boolean areComplete(List<VoterId> voters, View view) {

@@ -64,7 +64,7 @@ final class LogRecords {
         long index = in.getCounter();
         int nextOrdinal = in.getOrdinal();
         View view = new View(
-                like.line(),
+                like.timeline(),
                 number,
                 index,
                 like.policy(),

@@ -297,7 +297,7 @@ final class MembershipChange {
         }
         if (!members.isEmpty() && (members.size() != stay || stay != view.size())) {
             View next = new View(
-                    view.line(),
+                    view.timeline(),
                     view.number() + 1,
                     log.nextIndex(),
                     view.policy(),

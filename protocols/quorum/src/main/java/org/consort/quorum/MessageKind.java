@@ -1,6 +1,6 @@
 package org.consort.quorum;
 
-/** The kinds of frames. Each begins with {@code kind 1 | line 8 | term 8}. */
+/** The kinds of frames. Each begins with {@code kind 1 | timeline 8 | term 8}. */
 final class MessageKind {
 
     /** From the leader: entries, and what is committed. */

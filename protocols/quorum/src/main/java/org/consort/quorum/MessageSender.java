@@ -12,25 +12,25 @@ final class MessageSender {
 
     private final GatedContext host;
     private final TermState term;
-    private final long line;
+    private final long timeline;
 
-    MessageSender(GatedContext host, TermState term, long line) {
+    MessageSender(GatedContext host, TermState term, long timeline) {
         this.host = host;
         this.term = term;
-        this.line = line;
+        this.timeline = timeline;
     }
 
     /** A new frame of this kind, with its header. */
     Frame begin(int kind) {
-        return host.newFrame().putByte(kind).putLong(line).putLong(term.number());
+        return host.newFrame().putByte(kind).putLong(timeline).putLong(term.number());
     }
 
     boolean send(MemberId to, Frame frame) {
         return host.send(to, frame) == Channel.Offer.ACCEPTED;
     }
 
-    boolean isOf(long otherLine) {
-        return line == otherLine;
+    boolean isOf(long otherTimeline) {
+        return timeline == otherTimeline;
     }
 
     boolean appended(MemberId to, long upTo, long round, boolean hasLog) {

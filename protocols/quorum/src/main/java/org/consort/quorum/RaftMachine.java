@@ -55,7 +55,7 @@ final class RaftMachine {
         log = new RaftLog(base, durable, binding);
         term = new TermState(settings.isDurable());
         status = new MemberStatus();
-        MessageSender sender = new MessageSender(host, term, view.line());
+        MessageSender sender = new MessageSender(host, term, view.timeline());
         Quorum quorum = new Quorum(view, status, settings.isDurable());
         context = new RaftContext(
                 self.id(),
@@ -136,7 +136,7 @@ final class RaftMachine {
 
     boolean accepts(int windowBytes) {
         return !leaving
-                && !delivery.isFounding()
+                && !delivery.isBootstrapping()
                 && pendingBlocks.bytes() < windowBytes
                 && log.bytes() < context.logLimitBytes()
                 && durable.waitingBytes() < context.logLimitBytes();

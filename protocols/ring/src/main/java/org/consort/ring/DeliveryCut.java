@@ -38,7 +38,7 @@ final class DeliveryCut {
      *
      * @param reports by rank of the member that reports
      * @param leaving by rank: true for a member that is not in the next view
-     * @param next the next view's line, next ordinal, members and bypassed ranks
+     * @param next the next view's timeline, next ordinal, members and bypassed ranks
      */
     static ViewProposal of(Map<Integer, FlushReport> reports, boolean[] leaving, Next next) {
         DeliveryCut cut = new DeliveryCut(leaving.length, reports);
@@ -46,7 +46,7 @@ final class DeliveryCut {
         cut.keepNumbered();
         cut.addUnnumbered(leaving);
         return new ViewProposal(
-                next.line(),
+                next.timeline(),
                 next.nextOrdinal(),
                 next.members(),
                 next.bypassed(),
@@ -57,7 +57,7 @@ final class DeliveryCut {
     }
 
     /** The next view, as a proposal describes it. */
-    record Next(long line, int nextOrdinal, List<Member> members, BitSet bypassed) {}
+    record Next(long timeline, int nextOrdinal, List<Member> members, BitSet bypassed) {}
 
     private static FlushReport longest(Map<Integer, FlushReport> reports) {
         FlushReport longest = reports.values().iterator().next();

@@ -5,16 +5,16 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * Identifies a ring. It is the header of every frame: {@code kind 1 | line 8 | view 8 | ring 8}.
+ * Identifies a ring. It is the header of every frame: {@code kind 1 | timeline 8 | view 8 | ring 8}.
  *
- * @param line the view's line
+ * @param timeline the view's timeline
  * @param view the view's number
  * @param ring how many rings this view had before
  */
-record RingId(long line, long view, long ring) {
+record RingId(long timeline, long view, long ring) {
 
     static RingId firstOf(View view) {
-        return new RingId(view.line(), view.number(), 0);
+        return new RingId(view.timeline(), view.number(), 0);
     }
 
     static RingId read(ByteReader in) {
@@ -23,19 +23,19 @@ record RingId(long line, long view, long ring) {
 
     /** The next ring of the same view. */
     RingId next() {
-        return new RingId(line, view, ring + 1);
+        return new RingId(timeline, view, ring + 1);
     }
 
     Frame begin(Frame frame, int kind) {
-        return frame.putByte(kind).putLong(line).putLong(view).putLong(ring);
+        return frame.putByte(kind).putLong(timeline).putLong(view).putLong(ring);
     }
 
     /** Unlike the generated {@code equals}, this needs no linking when it first runs. */
     boolean isSame(RingId other) {
-        return line == other.line && view == other.view && ring == other.ring;
+        return timeline == other.timeline && view == other.view && ring == other.ring;
     }
 
     boolean isAfter(RingId other) {
-        return view > other.view || view == other.view && line == other.line && ring > other.ring;
+        return view > other.view || view == other.view && timeline == other.timeline && ring > other.ring;
     }
 }

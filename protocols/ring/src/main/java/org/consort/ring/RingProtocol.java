@@ -325,7 +325,7 @@ final class RingProtocol implements Protocol {
             leaving = new LeavingMember(last, settled, status, nowNanos);
         } else if (last.coordinator().hasSettled()) {
             // From here on, this member does not act for the group any more: it must not admit joiners, or make another
-            // line give way to its own.
+            // timeline give way to its own.
             context.stalled(LEFT_OUT);
             leaving = new LeavingMember(last, settled, status, nowNanos);
         } else {
@@ -337,7 +337,7 @@ final class RingProtocol implements Protocol {
         RingView now = current();
         if (of.isAfter(now.topology().id()) && now.view().contains(from)) {
             now.fellBehind(from, nowNanos);
-        } else if (of.line() == now.view().line()
+        } else if (of.timeline() == now.view().timeline()
                 && of.view() < now.view().number()
                 && !now.view().contains(from)
                 && Straggler.asks(kind)) {

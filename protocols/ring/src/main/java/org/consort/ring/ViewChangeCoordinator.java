@@ -191,7 +191,7 @@ final class ViewChangeCoordinator {
         if (needsNewReports) {
             return;
         }
-        ViewProposal chosen = accepted.isPresent() ? inLine(accepted.get(), nowNanos) : newProposal(nowNanos);
+        ViewProposal chosen = accepted.isPresent() ? inTimeline(accepted.get(), nowNanos) : newProposal(nowNanos);
         if (chosen.members().isEmpty()) {
             lastLeaves = true;
             return;
@@ -274,7 +274,7 @@ final class ViewChangeCoordinator {
             stall(accepts, nowNanos);
             return;
         }
-        if (proposed.line() == ring.view().line() && !mayKeepLine(accepts)) {
+        if (proposed.timeline() == ring.view().timeline() && !mayKeepTimeline(accepts)) {
             return;
         }
         settled = true;
@@ -350,7 +350,8 @@ final class ViewChangeCoordinator {
             }
         }
         int ordinal = bypassed.isEmpty() ? addJoiners(next, view.nextOrdinal(), nowNanos) : view.nextOrdinal();
-        return DeliveryCut.of(reports, leaving, new DeliveryCut.Next(nextLine(nowNanos), ordinal, next, nextBypassed));
+        return DeliveryCut.of(
+                reports, leaving, new DeliveryCut.Next(nextTimeline(nowNanos), ordinal, next, nextBypassed));
     }
 
     private int addJoiners(List<Member> next, int firstOrdinal, long nowNanos) {
@@ -375,29 +376,29 @@ final class ViewChangeCoordinator {
     }
 
     /**
-     * Returns a proposal that was accepted before. It is unchanged, but gets a new line if the remaining members are
-     * too few to rule out that another part of this view decides something else on the old one.
+     * Returns a proposal that was accepted before. It is unchanged, but gets a new timeline if the remaining members
+     * are too few to rule out that another part of this view decides something else on the old one.
      */
-    private ViewProposal inLine(ViewProposal kept, long nowNanos) {
-        return kept.line() == ring.view().line() ? kept.onLine(nextLine(nowNanos)) : kept;
+    private ViewProposal inTimeline(ViewProposal kept, long nowNanos) {
+        return kept.timeline() == ring.view().timeline() ? kept.onTimeline(nextTimeline(nowNanos)) : kept;
     }
 
     /**
-     * The same line, unless another part of this view might continue too. Each ballot that leaves the line has a new
-     * line of its own.
+     * The same timeline, unless another part of this view might continue too. Each ballot that leaves the timeline has
+     * a new timeline of its own.
      */
-    private long nextLine(long nowNanos) {
+    private long nextTimeline(long nowNanos) {
         View view = ring.view();
         BitSet living = reported();
         living.andNot(unawaited(nowNanos));
         long own = ((long) ballot.attempt() << Integer.SIZE) + ballot.coordinator();
-        return mayKeepLine(living)
-                ? view.line()
-                : View.siblingLine(view.line(), mix(mix(view.line() + 31 * view.number()) + own));
+        return mayKeepTimeline(living)
+                ? view.timeline()
+                : View.siblingTimeline(view.timeline(), mix(mix(view.timeline() + 31 * view.number()) + own));
     }
 
-    /** Whether so many members can decide at most one proposal. If not, the decision must be on another line. */
-    private boolean mayKeepLine(BitSet present) {
+    /** Whether so many members can decide at most one proposal. If not, the decision must be on another timeline. */
+    private boolean mayKeepTimeline(BitSet present) {
         View view = ring.view();
         return view.policy() != View.Policy.LAST_SURVIVOR || Quorum.isMajority(view, present, dead(present));
     }

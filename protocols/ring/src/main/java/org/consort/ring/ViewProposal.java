@@ -13,7 +13,7 @@ import org.consort.spi.protocol.MemberCodec;
  * A proposal for the end of a ring: the order to deliver before the next ring, and that ring. One proposal is decided
  * for a ring, no matter which member proposed it. If the members stay the same, so does the view.
  *
- * @param line line of the next view
+ * @param timeline timeline of the next view
  * @param nextOrdinal next ordinal of the next view
  * @param members members of the next view
  * @param bypassed by rank in the next view: the members that the next ring bypasses
@@ -24,7 +24,7 @@ import org.consort.spi.protocol.MemberCodec;
  * @param donors by rank of the origin: rank of a member that holds its blocks up to the end
  */
 record ViewProposal(
-        long line,
+        long timeline,
         int nextOrdinal,
         List<Member> members,
         BitSet bypassed,
@@ -46,21 +46,21 @@ record ViewProposal(
     ViewProposal from(int donor) {
         int[] all = new int[donors.length];
         java.util.Arrays.fill(all, donor);
-        return new ViewProposal(line, nextOrdinal, members, bypassed, firstNumber, ranges, baseSeqs, all);
+        return new ViewProposal(timeline, nextOrdinal, members, bypassed, firstNumber, ranges, baseSeqs, all);
     }
 
-    /** The same proposal on another line. */
-    ViewProposal onLine(long other) {
+    /** The same proposal on another timeline. */
+    ViewProposal onTimeline(long other) {
         return new ViewProposal(other, nextOrdinal, members, bypassed, firstNumber, ranges, baseSeqs, donors);
     }
 
     /** True if the next ring belongs to the same view. */
     boolean keeps(View view) {
-        return line == view.line() && nextOrdinal == view.nextOrdinal() && members.size() == view.size();
+        return timeline == view.timeline() && nextOrdinal == view.nextOrdinal() && members.size() == view.size();
     }
 
     View nextView(View last, long index) {
-        return new View(line, last.number() + 1, index, last.policy(), last.quorumOf(), nextOrdinal, members);
+        return new View(timeline, last.number() + 1, index, last.policy(), last.quorumOf(), nextOrdinal, members);
     }
 
     boolean contains(MemberId id) {
@@ -73,7 +73,7 @@ record ViewProposal(
     }
 
     void write(Frame frame) {
-        frame.putLong(line).putInt(nextOrdinal);
+        frame.putLong(timeline).putInt(nextOrdinal);
         MemberCodec.write(frame, members);
         RankVector.writeRanks(frame, bypassed, members.size());
         frame.putLong(firstNumber);
@@ -85,7 +85,7 @@ record ViewProposal(
     }
 
     static ViewProposal read(ByteReader in, int size) {
-        long line = in.getLong();
+        long timeline = in.getLong();
         int nextOrdinal = in.getInt();
         List<Member> members = MemberCodec.readAll(in, RingTopology.MEMBER_LIMIT);
         in.check(!members.isEmpty(), "a view without members");
@@ -98,6 +98,6 @@ record ViewProposal(
         for (int rank = 0; rank < size; rank++) {
             donors[rank] = RankVector.rank(in, size);
         }
-        return new ViewProposal(line, nextOrdinal, members, bypassed, first, ranges, base, donors);
+        return new ViewProposal(timeline, nextOrdinal, members, bypassed, first, ranges, base, donors);
     }
 }

@@ -25,7 +25,7 @@ class KeptProposalTest {
         coordinator.begin(new Ballot(3, 2), 1);
         coordinator.report(1, OWN, accepted(new Ballot(3, 1), 30), 2);
         coordinator.report(2, OWN, accepted(new Ballot(2, 2), 20), 3);
-        assertEquals(Optional.of(30L), acceptor.report().accepted().map(ViewProposal::line));
+        assertEquals(Optional.of(30L), acceptor.report().accepted().map(ViewProposal::timeline));
         assertEquals(OWN, acceptor.report().acceptedBallot());
     }
 
@@ -36,12 +36,12 @@ class KeptProposalTest {
         assertEquals(Optional.empty(), acceptor.report().accepted());
         status.suspect(view.members().get(2).id(), true);
         coordinator.step(3);
-        assertEquals(Optional.of(30L), acceptor.report().accepted().map(ViewProposal::line));
+        assertEquals(Optional.of(30L), acceptor.report().accepted().map(ViewProposal::timeline));
     }
 
-    private FlushReport accepted(Ballot ballot, long line) {
+    private FlushReport accepted(Ballot ballot, long timeline) {
         ViewProposal proposal =
-                new ViewProposal(line, 3, view.members(), new BitSet(), 1, List.of(), new long[3], new int[3]);
+                new ViewProposal(timeline, 3, view.members(), new BitSet(), 1, List.of(), new long[3], new int[3]);
         return new FlushReport(1, List.of(), new long[3], new long[3], new BitSet(), ballot, Optional.of(proposal));
     }
 }

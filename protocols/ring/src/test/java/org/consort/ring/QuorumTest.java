@@ -125,7 +125,7 @@ class QuorumTest {
     }
 
     @Test
-    void a_static_group_grows_from_its_founder_on_but_loses_nobody_until_it_is_a_quorum() {
+    void a_static_group_grows_from_its_bootstrap_node_on_but_loses_nobody_until_it_is_a_quorum() {
         assertTrue(Quorum.permits(view(View.Policy.STATIC, 1), ranks(0), dead(), ALL));
         assertTrue(Quorum.permits(view(View.Policy.STATIC, 2), ranks(0, 1), dead(), ALL));
         assertFalse(Quorum.permits(view(View.Policy.STATIC, 2), ranks(0), dead(1), ALL));

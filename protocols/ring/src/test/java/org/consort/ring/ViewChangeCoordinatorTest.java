@@ -29,27 +29,27 @@ class ViewChangeCoordinatorTest {
     private final ViewChangeCoordinator coordinator = sent.coordinator(acceptor, ring, status, 4);
 
     @Test
-    void a_majority_that_answers_and_accepts_stays_on_the_line() {
+    void a_majority_that_answers_and_accepts_stays_on_the_timeline() {
         proposeToTheLivingThree();
         coordinator.accept(1, FIRST, 1);
         assertTrue(acceptor.settled().isEmpty());
         coordinator.accept(2, FIRST, 2);
-        assertEquals(7, acceptor.settled().orElseThrow().line());
+        assertEquals(7, acceptor.settled().orElseThrow().timeline());
     }
 
     /**
      * Found by the simulator (complete nodes, seed 2816): the other members, a majority too, had decided another view
-     * on that line.
+     * on that timeline.
      */
     @Test
-    void a_minority_that_keeps_an_accepted_proposal_leaves_the_line_under_last_survivor() {
+    void a_minority_that_keeps_an_accepted_proposal_leaves_the_timeline_under_last_survivor() {
         proposeToTheLivingThree();
         status.suspect(id(1), true);
         status.suspect(id(2), true);
         coordinator.step(1);
         ViewProposal settled = acceptor.settled().orElseThrow();
         assertEquals(List.of(MEMBERS.get(0), MEMBERS.get(1), MEMBERS.get(2)), settled.members());
-        assertNotEquals(7, settled.line());
+        assertNotEquals(7, settled.timeline());
     }
 
     /** Found by the simulator (bare, seed 1838543083718728): it never stopped asking the dead member for blocks. */

@@ -84,8 +84,8 @@ final class FlushRound {
 
     /**
      * Makes the proposal from all reports. A proposal that any member has accepted is kept unchanged, since it may be
-     * decided already. Under the last-survivor policy, only a majority stays on the line, so at most one proposal is
-     * decided on each line.
+     * decided already. Under the last-survivor policy, only a majority stays on the timeline, so at most one proposal
+     * is decided on each timeline.
      *
      * @param silent how many members were not asked and may be alive
      */
@@ -96,7 +96,9 @@ final class FlushRound {
                 .flatMap(Report::proposal)
                 .orElseGet(() -> fresh(view, ordering, joinsAndLeaves, silent));
         boolean isMajority = 2 * asked.size() > view.size();
-        return view.policy() == View.Policy.LAST_SURVIVOR && !isMajority ? next.onLine(branch(view.line())) : next;
+        return view.policy() == View.Policy.LAST_SURVIVOR && !isMajority
+                ? next.onTimeline(branch(view.timeline()))
+                : next;
     }
 
     private ViewProposal fresh(View old, BlockOrdering ordering, JoinsAndLeaves joinsAndLeaves, int silent) {
@@ -106,7 +108,7 @@ final class FlushRound {
         int nextOrdinal =
                 Math.max(old.nextOrdinal(), members.get(members.size() - 1).ordinal() + 1);
         View next = new View(
-                old.line(),
+                old.timeline(),
                 old.number() + 1,
                 ordering.indexAfter(cut),
                 old.policy(),
@@ -117,12 +119,13 @@ final class FlushRound {
     }
 
     /**
-     * Returns a new line that no other coordinator chooses: it depends on the old line, the ballot and its coordinator.
+     * Returns a new timeline that no other coordinator chooses: it depends on the old timeline, the ballot and its
+     * coordinator.
      */
-    private long branch(long line) {
-        long mixed = line * 0x9E3779B97F4A7C15L + ballot.attempt();
+    private long branch(long timeline) {
+        long mixed = timeline * 0x9E3779B97F4A7C15L + ballot.attempt();
         mixed = (mixed ^ mixed >>> 29) * 0xBF58476D1CE4E5B9L + self.hashCode();
-        return View.siblingLine(line, (mixed ^ mixed >>> 32) * 0x94D049BB133111EBL);
+        return View.siblingTimeline(timeline, (mixed ^ mixed >>> 32) * 0x94D049BB133111EBL);
     }
 
     /** The members that have not answered. */

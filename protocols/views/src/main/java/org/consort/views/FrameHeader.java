@@ -8,13 +8,13 @@ import org.consort.spi.MalformedException;
 /**
  * The header of every frame.
  *
- * @param line the line of the view to which the frame belongs
+ * @param timeline the timeline of the view to which the frame belongs
  * @param number the number of that view
  */
-record FrameHeader(MessageKind kind, long line, long number) {
+record FrameHeader(MessageKind kind, long timeline, long number) {
 
     static FrameHeader of(MessageKind kind, View view) {
-        return new FrameHeader(kind, view.line(), view.number());
+        return new FrameHeader(kind, view.timeline(), view.number());
     }
 
     static FrameHeader read(ByteReader in) {
@@ -23,10 +23,10 @@ record FrameHeader(MessageKind kind, long line, long number) {
     }
 
     boolean isOf(View view) {
-        return line == view.line() && number == view.number();
+        return timeline == view.timeline() && number == view.number();
     }
 
     Frame write(Frame frame) {
-        return frame.putByte(kind.code()).putLong(line).putLong(number);
+        return frame.putByte(kind.code()).putLong(timeline).putLong(number);
     }
 }

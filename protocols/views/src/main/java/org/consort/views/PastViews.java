@@ -23,7 +23,7 @@ final class PastViews {
      */
     private static final long ANSWER_NANOS = 30_000_000;
 
-    private record Ending(long line, long number, ViewProposal next) {}
+    private record Ending(long timeline, long number, ViewProposal next) {}
 
     private final GatedContext context;
     private final ArrayDeque<Ending> endings = new ArrayDeque<>();
@@ -53,7 +53,7 @@ final class PastViews {
 
     /** A view has ended with this proposal. */
     void ended(View view, ViewProposal next) {
-        endings.add(new Ending(view.line(), view.number(), next));
+        endings.add(new Ending(view.timeline(), view.number(), next));
         if (endings.size() > KEPT) {
             endings.remove();
         }
@@ -61,11 +61,11 @@ final class PastViews {
 
     /** Sends a member of a view the proposal with which the view ended. */
     void sendDecision(MemberId to, View view, ViewProposal next) {
-        sendDecision(to, new Ending(view.line(), view.number(), next));
+        sendDecision(to, new Ending(view.timeline(), view.number(), next));
     }
 
     private void sendDecision(MemberId to, Ending ending) {
-        Frame frame = new FrameHeader(MessageKind.INSTALL, ending.line(), ending.number()).write(context.newFrame());
+        Frame frame = new FrameHeader(MessageKind.INSTALL, ending.timeline(), ending.number()).write(context.newFrame());
         ending.next().write(frame);
         context.send(to, frame);
     }
@@ -90,10 +90,10 @@ final class PastViews {
     }
 
     private void outdated(MemberId from, ByteReader in, View current) {
-        long line = in.getLong();
+        long timeline = in.getLong();
         long number = in.getCounter();
         in.atEnd();
-        boolean isMine = line == current.line() && number == current.number();
+        boolean isMine = timeline == current.timeline() && number == current.number();
         if (isMine) {
             context.excluded(from + " reports that the group continued without this member");
         }
@@ -108,14 +108,14 @@ final class PastViews {
             return;
         }
         Optional<Ending> ending = endings.stream()
-                .filter(each -> each.line() == header.line() && each.number() == header.number())
+                .filter(each -> each.timeline() == header.timeline() && each.number() == header.number())
                 .findFirst();
         boolean wasThere = header.number() >= firstNumber;
         if (ending.isPresent()) {
             sendDecision(from, ending.get());
         } else if (!current.contains(from) || wasThere) {
             Frame frame = FrameHeader.of(MessageKind.OUTDATED, current).write(context.newFrame());
-            context.send(from, frame.putLong(header.line()).putLong(header.number()));
+            context.send(from, frame.putLong(header.timeline()).putLong(header.number()));
         }
     }
 

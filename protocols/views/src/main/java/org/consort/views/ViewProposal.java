@@ -19,15 +19,21 @@ record ViewProposal(View view, byte[] cut) {
 
     private static final int MEMBERS_LIMIT = 1 << 10;
 
-    /** The same proposal on another line. */
-    ViewProposal onLine(long line) {
+    /** The same proposal on another timeline. */
+    ViewProposal onTimeline(long timeline) {
         View other = new View(
-                line, view.number(), view.index(), view.policy(), view.quorumOf(), view.nextOrdinal(), view.members());
+                timeline,
+                view.number(),
+                view.index(),
+                view.policy(),
+                view.quorumOf(),
+                view.nextOrdinal(),
+                view.members());
         return new ViewProposal(other, cut);
     }
 
     void write(Frame frame) {
-        frame.putLong(view.line()).putLong(view.number()).putLong(view.index());
+        frame.putLong(view.timeline()).putLong(view.number()).putLong(view.index());
         frame.putByte(view.policy().ordinal()).putInt(view.nextOrdinal());
         frame.putInt(view.quorumOf().size());
         for (String name : view.quorumOf()) {
@@ -39,7 +45,7 @@ record ViewProposal(View view, byte[] cut) {
     }
 
     static ViewProposal read(ByteReader in, BlockOrdering ordering) {
-        long line = in.getLong();
+        long timeline = in.getLong();
         long number = in.getCounter();
         long index = in.getCounter();
         int policy = in.getByte();
@@ -51,7 +57,7 @@ record ViewProposal(View view, byte[] cut) {
         }
         List<Member> members = MemberCodec.readAll(in, MEMBERS_LIMIT);
         in.check(!members.isEmpty(), "a view without members");
-        View view = new View(line, number, index, View.Policy.values()[policy], quorumOf, nextOrdinal, members);
+        View view = new View(timeline, number, index, View.Policy.values()[policy], quorumOf, nextOrdinal, members);
         return new ViewProposal(view, readHoldings(in, ordering));
     }
 

@@ -191,7 +191,7 @@ class ControlTest {
             submit(Change.of(Recorder.LOOSE, "x" + i).at(Target.members("a")));
         }
         CompletableFuture<Outcome<Decision>> onItsWay = submit(Change.of(Recorder.LOOSE, "one too many"));
-        log.changeLine();
+        log.changeTimeline();
         log.settle();
 
         assertInstanceOf(Outcome.Unknown.class, onItsWay.join());

@@ -164,18 +164,18 @@ final class TestLog {
         });
     }
 
-    /** Continues on another line, as after a partition. */
-    void changeLine() {
-        install(view.line() + 1, view.members());
+    /** Continues on another timeline, as after a partition. */
+    void changeTimeline() {
+        install(view.timeline() + 1, view.members());
     }
 
     private void install(List<Member> members) {
-        install(view.line(), members);
+        install(view.timeline(), members);
     }
 
-    private void install(long line, List<Member> members) {
+    private void install(long timeline, List<Member> members) {
         int index = events.size() + 1;
-        View next = new View(line, view.number() + 1, index, View.Policy.MAJORITY, List.of(), nextOrdinal, members);
+        View next = new View(timeline, view.number() + 1, index, View.Policy.MAJORITY, List.of(), nextOrdinal, members);
         view = next;
         events.add(m -> {
             m.entered |= next.contains(m.self());

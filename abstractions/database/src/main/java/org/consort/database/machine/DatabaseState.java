@@ -19,13 +19,13 @@ record DatabaseState(RowStore store, LockTable locks, long epoch, boolean isEmpt
         return new DatabaseState(new RowStore(0, 0, 0), new LockTable(), 0);
     }
 
-    /** The revision of a position in the current line of the log. */
+    /** The revision of a position in the current timeline of the log. */
     long revisionAt(long index) {
         return locks.tokenBase() + index;
     }
 
     /** A copy without rows, which still has the tables and their sizes. */
     DatabaseState emptied() {
-        return new DatabaseState(store.emptied(), new LockTable(locks.tokenBase(), locks.line()), epoch, true);
+        return new DatabaseState(store.emptied(), new LockTable(locks.tokenBase(), locks.timeline()), epoch, true);
     }
 }

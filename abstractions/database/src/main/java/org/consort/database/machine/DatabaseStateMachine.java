@@ -55,7 +55,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     private final OutageMeter outages;
     private volatile DatabaseState state = DatabaseState.empty();
     private long epoch;
-    private long line;
+    private long timeline;
     private boolean isOldest;
     private boolean isNearlyFull;
 
@@ -479,15 +479,15 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     @Override
     public void viewChanged(View view) {
-        line = view.line();
+        timeline = view.timeline();
         enter();
         long before = state.revisionAt(view.index() - 1);
-        state.locks().followLine(view);
+        state.locks().followTimeline(view);
         state.store().history().skip(before, state.revisionAt(view.index()));
         if (registry.reaches(this, view)) {
             serve();
         } else if (registry.isVisible(this)) {
-            registry.watchers().follow(line);
+            registry.watchers().follow(timeline);
         }
         isOldest = view.oldest().id().equals(self());
         armed = -1;
@@ -607,7 +607,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     private void serve() {
         registry.serve(this);
-        registry.watchers().begin(this, line);
+        registry.watchers().begin(this, timeline);
         registry.orphans().begin(state.locks().all(), self());
         registry.releaseListeners().checkAll(this);
     }

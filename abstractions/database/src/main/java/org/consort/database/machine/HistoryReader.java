@@ -155,7 +155,7 @@ final class HistoryReader {
         return !touched.isEmpty();
     }
 
-    /** Notifies the watches that wait for a revision which a new line has skipped on the way to this one. */
+    /** Notifies the watches that wait for a revision which a new timeline has skipped on the way to this one. */
     private void resetForeign(WriteHistory history, long revision) {
         Long gap = history.skipped().ceilingKey(position.get());
         if (gap != null && gap < revision) {

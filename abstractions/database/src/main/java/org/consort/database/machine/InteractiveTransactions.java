@@ -86,7 +86,7 @@ final class InteractiveTransactions {
      * The right of a transaction to be the next one of those that touch the same rows. Other optimistic transactions
      * queue behind it; plain writes do not.
      *
-     * @param isOver whether a commit has given it up, or found it expired
+     * @param isOver whether a commit has given it up, or bootstrap it expired
      */
     private record Turn(LockHandle grant, Duration lease, AtomicBoolean isOver) {}
 

@@ -39,7 +39,7 @@ final class LockTable {
 
     /** Leaves room for 4 million entries a second. Tokens fit into the 53 bits of a JSON number until 2039. */
     private static final int TOKENS_PER_MILLI = 1 << 12;
-    /** How far the base jumps if a new line's clock is behind it. */
+    /** How far the base jumps if a new timeline's clock is behind it. */
     private static final long BASE_MARGIN = 3_600_000L * TOKENS_PER_MILLI;
 
     private final NavigableMap<Long, LockHold> holds = new ConcurrentSkipListMap<>();
@@ -57,8 +57,8 @@ final class LockTable {
 
     private int scopes;
     private volatile long tokenBase;
-    /** The line of the last view; 0 before the first. */
-    private long line;
+    /** The timeline of the last view; 0 before the first. */
+    private long timeline;
     /** For users; null if it has changed since it was asked for. */
     private @Nullable List<LockInfo> info;
 
@@ -66,9 +66,9 @@ final class LockTable {
         this(0, 0);
     }
 
-    LockTable(long tokenBase, long line) {
+    LockTable(long tokenBase, long timeline) {
         this.tokenBase = tokenBase;
-        this.line = line;
+        this.timeline = timeline;
     }
 
     /** See {@link org.consort.database.Database#tokenBase}. Any thread. */
@@ -76,22 +76,22 @@ final class LockTable {
         return tokenBase;
     }
 
-    long line() {
-        return line;
+    long timeline() {
+        return timeline;
     }
 
     /**
-     * A new line may use log indexes that an earlier one has used. The two sides of a partition have no order, and
-     * their lines have no time.
+     * A new timeline may use log indexes that an earlier one has used. The two sides of a partition have no order, and
+     * their timelines have no time.
      */
-    void followLine(View view) {
-        long base = View.startMillis(view.line()) * TOKENS_PER_MILLI;
-        if (line == 0) {
+    void followTimeline(View view) {
+        long base = View.startMillis(view.timeline()) * TOKENS_PER_MILLI;
+        if (timeline == 0) {
             tokenBase = base;
-        } else if (view.restartsAfter(line)) {
+        } else if (view.restartsAfter(timeline)) {
             tokenBase = base > tokenBase ? base : tokenBase + BASE_MARGIN;
         }
-        line = view.line();
+        timeline = view.timeline();
     }
 
     static Receipt token(long base, Receipt grantedAt) {

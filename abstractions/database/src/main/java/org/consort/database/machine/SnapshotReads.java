@@ -120,7 +120,7 @@ final class SnapshotReads {
     static String compacted(RowStore store, long revision) {
         if (store.history().isForeign(revision)) {
             return "revision " + revision
-                    + " is not in this group's history, which may have been founded again or forced: read the current revision";
+                    + " is not in this group's history, which may have been bootstrapped again or forced: read the current revision";
         }
         return "revision " + revision + " is no longer kept; the oldest revision is "
                 + store.history().floor();

@@ -174,7 +174,7 @@ final class StateSnapshot implements Snapshot {
                     .forEach(
                             lease -> out.putLong(lease.id).putLong(lease.millis).putLong(lease.deadline));
         }
-        out.putLong(state.locks().tokenBase()).putLong(state.locks().line());
+        out.putLong(state.locks().tokenBase()).putLong(state.locks().timeline());
         out.putInt(locks.size());
         for (LockHold hold : locks) {
             write(out, hold);

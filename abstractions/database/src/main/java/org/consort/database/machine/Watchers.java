@@ -26,10 +26,10 @@ import org.consort.spi.model.WatchCursor;
 final class Watchers {
 
     /**
-     * A state that was adopted from another line of the group: the writes before it may differ, regardless of its
+     * A state that was adopted from another timeline of the group: the writes before it may differ, regardless of its
      * revision.
      */
-    private static final long OTHER_LINE = -1;
+    private static final long OTHER_TIMELINE = -1;
 
     private final LocalRegistry registry;
     private final Map<Watch, Watcher> all = new ConcurrentHashMap<>();
@@ -40,11 +40,11 @@ final class Watchers {
     private final Queue<CompletableFuture<Outcome<Long>>> waiting = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean awake = new AtomicBoolean();
-    /** The earliest revision of a state that was adopted since the last callback, or {@link #OTHER_LINE}. */
+    /** The earliest revision of a state that was adopted since the last callback, or {@link #OTHER_TIMELINE}. */
     private final AtomicLong adopted = new AtomicLong(Long.MAX_VALUE);
 
-    /** See {@link org.consort.View#line}. 0 before the first view. */
-    private volatile long line;
+    /** See {@link org.consort.View#timeline}. 0 before the first view. */
+    private volatile long timeline;
 
     /** Writes up to this revision may not be those that watches were notified of. Callback thread. */
     private long begin;
@@ -116,18 +116,18 @@ final class Watchers {
         }
     }
 
-    /** A state machine starts to serve, with its initial state, in a view of this line. */
-    void begin(DatabaseStateMachine machine, long inLine) {
+    /** A state machine starts to serve, with its initial state, in a view of this timeline. */
+    void begin(DatabaseStateMachine machine, long inTimeline) {
         long revision = machine.state().store().revision();
         added.forEach(watcher -> WatchCursor.of(watcher.watch()).startAt(revision));
-        adopted.accumulateAndGet(line == 0 || line == inLine ? revision : OTHER_LINE, Math::min);
-        line = inLine;
+        adopted.accumulateAndGet(timeline == 0 || timeline == inTimeline ? revision : OTHER_TIMELINE, Math::min);
+        timeline = inTimeline;
         wake(machine);
     }
 
-    /** The state machine continues in a view of this line. */
-    void follow(long inLine) {
-        line = inLine;
+    /** The state machine continues in a view of this timeline. */
+    void follow(long inTimeline) {
+        timeline = inTimeline;
     }
 
     private void read() {
@@ -153,7 +153,7 @@ final class Watchers {
     private boolean read(RowStore store) {
         long revision = store.revision();
         long earliest = adopted.getAndSet(Long.MAX_VALUE);
-        if (earliest == OTHER_LINE) {
+        if (earliest == OTHER_TIMELINE) {
             begin = revision;
             current.skip(revision);
             late.skip(revision);

@@ -88,7 +88,7 @@ final class WriteHistory {
      */
     private final Map<RowVersions, RowVersion> retained = new LinkedHashMap<>();
 
-    /** The revisions between each key and its value, both excluded, were skipped when a line began. */
+    /** The revisions between each key and its value, both excluded, were skipped when a timeline began. */
     private final NavigableMap<Long, Long> skipped = new ConcurrentSkipListMap<>();
 
     private volatile long first;
@@ -135,7 +135,9 @@ final class WriteHistory {
         return skipped;
     }
 
-    /** Whether a revision can only come from another line. Its reader may have seen writes that this history lacks. */
+    /**
+     * Whether a revision can only come from another timeline. Its reader may have seen writes that this history lacks.
+     */
     boolean isForeign(long revision) {
         Map.Entry<Long, Long> gap = skipped.lowerEntry(revision);
         return gap != null && revision < gap.getValue();

@@ -18,8 +18,8 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         this(members, 0);
     }
 
-    Cluster(int members, long foundedMillis) {
-        super(members, foundedMillis);
+    Cluster(int members, long bootstrapMillis) {
+        super(members, bootstrapMillis);
         start();
     }
 

@@ -165,16 +165,16 @@ class CoordinationTest {
     }
 
     @Test
-    void tokens_jump_on_a_new_line_even_if_its_clock_is_behind() {
+    void tokens_jump_on_a_new_timeline_even_if_its_clock_is_behind() {
         long before = a.tokenBase();
-        cluster.changeLine();
+        cluster.changeTimeline();
 
         assertTrue(
                 cluster.settled(a.lock(LockRequest.exclusive("t", K))).token().index() > before + 1_000_000_000);
     }
 
     @Test
-    void a_group_that_is_founded_again_accepts_no_revision_of_the_previous_one() {
+    void a_group_that_is_bootstrapped_again_accepts_no_revision_of_the_previous_one() {
         long old = cluster.settled(a.put("t", K, new byte[1]));
         Cluster next = new Cluster(1, 1_000);
         next.settled(next.at(0).create("t"));
@@ -198,11 +198,11 @@ class CoordinationTest {
     }
 
     @Test
-    void a_new_line_keeps_its_own_past_but_skips_the_revisions_that_it_may_have_lost() {
+    void a_new_timeline_keeps_its_own_past_but_skips_the_revisions_that_it_may_have_lost() {
         long kept = cluster.settled(a.put("t", K, new byte[1]));
         long lost = kept + 1;
         List<String> early = eventsFrom(cluster, lost + 1);
-        cluster.changeLine();
+        cluster.changeTimeline();
         cluster.settled(a.putIfRevision("t", K, kept, new byte[2]));
 
         assertEquals(List.of("changed"), eventsFrom(cluster, kept + 1));

@@ -209,7 +209,8 @@ class WatchesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void a_watch_reports_that_the_state_of_another_line_took_over_whatever_its_revision(int writes) throws IOException {
+    void a_watch_reports_that_the_state_of_another_timeline_took_over_whatever_its_revision(int writes)
+            throws IOException {
         Noted noted = new Noted(new ArrayList<>());
         database.watch(Watch.of("t", KeyRange.all()), noted);
         Cluster.Node other = new Cluster(1).nodes.get(0);
@@ -245,9 +246,9 @@ class WatchesTest {
     }
 
     /** The sides of a partition use the same revisions. */
-    private void enterSide(long line) {
+    private void enterSide(long timeline) {
         node.machine.viewChanged(
-                new View(line, line, index, View.Policy.LAST_SURVIVOR, List.of(), 1, List.of(node.member)));
+                new View(timeline, timeline, index, View.Policy.LAST_SURVIVOR, List.of(), 1, List.of(node.member)));
     }
 
     private static long allocatedBytes() {

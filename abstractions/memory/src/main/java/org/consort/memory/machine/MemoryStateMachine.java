@@ -32,7 +32,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
     private final PartyLossDetector lossDetector;
     private volatile MemoryState state = new MemoryState();
     private volatile boolean stopped;
-    private long line;
+    private long timeline;
 
     MemoryStateMachine(StateMachineContext context, LocalRegistry registry) {
         super(context, registry.counters());
@@ -239,12 +239,12 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
 
     @Override
     public void viewChanged(View view) {
-        line = view.line();
+        timeline = view.timeline();
         enter();
         if (registry.reaches(this, view)) {
             serve();
         } else if (registry.isVisible(this)) {
-            registry.watchers().follow(line);
+            registry.watchers().follow(timeline);
         }
         lossDetector.enter(view, state.barriers().all());
         if (!view.contains(self())) {
@@ -320,7 +320,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
 
     private void serve() {
         registry.serve(this);
-        registry.watchers().begin(this, line);
+        registry.watchers().begin(this, timeline);
         abandonOwn();
     }
 

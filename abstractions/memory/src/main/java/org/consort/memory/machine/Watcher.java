@@ -76,8 +76,8 @@ final class Watcher {
     /**
      * A state machine starts to serve, with everything up to this index.
      *
-     * @param isOther whether the state comes from another line of the group: earlier events may differ, regardless of
-     *     their index
+     * @param isOther whether the state comes from another timeline of the group: earlier events may differ, regardless
+     *     of their index
      */
     void begin(MemoryStateMachine machine, long index, boolean isOther) {
         // A watch that has already reported something may have missed events before the state that this state machine

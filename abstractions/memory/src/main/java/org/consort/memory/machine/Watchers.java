@@ -18,8 +18,8 @@ final class Watchers {
     private record Place(String region, long offset) {}
 
     private final LocalRegistry registry;
-    /** See {@link org.consort.View#line}. 0 before the first view. */
-    private volatile long line;
+    /** See {@link org.consort.View#timeline}. 0 before the first view. */
+    private volatile long timeline;
 
     private final Map<RegionWatch, Watcher> all = new ConcurrentHashMap<>();
     private final IntervalTree<Place, Watcher> index =
@@ -80,16 +80,16 @@ final class Watchers {
         }
     }
 
-    /** A state machine starts to serve, with its initial state, in a view of this line. */
-    void begin(MemoryStateMachine machine, long inLine) {
-        boolean isOther = line != 0 && line != inLine;
-        line = inLine;
+    /** A state machine starts to serve, with its initial state, in a view of this timeline. */
+    void begin(MemoryStateMachine machine, long inTimeline) {
+        boolean isOther = timeline != 0 && timeline != inTimeline;
+        timeline = inTimeline;
         index.values().forEach(watcher -> watcher.begin(machine, machine.state().index(), isOther));
     }
 
-    /** The state machine continues in a view of this line. */
-    void follow(long inLine) {
-        line = inLine;
+    /** The state machine continues in a view of this timeline. */
+    void follow(long inTimeline) {
+        timeline = inTimeline;
     }
 
     /** A state machine has applied its last entry. */

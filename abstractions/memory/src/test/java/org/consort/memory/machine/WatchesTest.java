@@ -106,15 +106,15 @@ class WatchesTest {
     }
 
     @Test
-    void a_watch_reports_that_the_state_of_another_line_took_over_whatever_its_index() {
+    void a_watch_reports_that_the_state_of_another_timeline_took_over_whatever_its_index() {
         Cluster.Node node = cluster.nodes.get(1);
         cluster.at(1).watch(RegionWatch.of("r"), new RecordingListener());
         cluster.settled(region.setRelease(1, new byte[] {1}));
         byte[] state = node.save();
-        cluster.changeLine();
+        cluster.changeTimeline();
         assertEquals(List.of("1=1"), heard);
         node.restore(state);
-        cluster.changeLine();
+        cluster.changeTimeline();
         cluster.settled(region.setRelease(1, new byte[] {2}));
         assertEquals(List.of("1=1", "missed", "1=2"), heard);
     }

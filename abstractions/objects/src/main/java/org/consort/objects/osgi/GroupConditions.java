@@ -19,8 +19,8 @@ import org.consort.GroupListener;
 import org.consort.Registration;
 import org.consort.internal.Daemons;
 import org.consort.internal.osgi.ComponentStatus;
+import org.consort.objects.Grant;
 import org.consort.objects.LeaderElection;
-import org.consort.objects.Lease;
 import org.consort.spi.Blocking;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -124,7 +124,7 @@ final class GroupConditions implements GroupListener, ComponentStatus {
 
     private void enter(String election) {
         try {
-            candidates.put(election, LeaderElection.of(group, election).run(lease -> lead(election, lease)));
+            candidates.put(election, LeaderElection.of(group, election).run(grant -> lead(election, grant)));
         } catch (RuntimeException e) {
             failure = Optional.of(new Report(
                     Severity.ERROR,
@@ -132,14 +132,14 @@ final class GroupConditions implements GroupListener, ComponentStatus {
         }
     }
 
-    /** The lease is released only when this returns, so the components have stopped before their successors start. */
-    private void lead(String election, Lease lease) throws InterruptedException {
+    /** The grant is released only when this returns, so the components have stopped before their successors start. */
+    private void lead(String election, Grant grant) throws InterruptedException {
         // An interrupt ends the term. It must not hit a component, which might swallow it and run on.
         CompletableFuture<Void> over = new CompletableFuture<>();
         CompletableFuture<Void> unregistered = CompletableFuture.runAsync(
                 () -> {
                     ServiceRegistration<?> condition =
-                            register("leader/" + election, Map.of("consort.fencing.token", lease.fencingToken()));
+                            register("leader/" + election, Map.of("consort.fencing.token", grant.fencingToken()));
                     Blocking.join(over);
                     condition.unregister();
                 },

@@ -76,7 +76,7 @@ final class Checkpoints {
         service.settle();
     }
 
-    /** Whether a serving replica, or the founder of the service, should save its state now. */
+    /** Whether a serving replica, or the creator of the service, should save its state now. */
     boolean isDue() {
         boolean isWanted = isAwaitedByReplica
                 || service.isPaused() && state.hasUnsavedCalls()

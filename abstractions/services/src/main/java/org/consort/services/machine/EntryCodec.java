@@ -153,7 +153,7 @@ final class EntryCodec {
                 .buffer();
     }
 
-    /** Begins an entry that is ignored if the service has been founded again meanwhile. */
+    /** Begins an entry that is ignored if the service has been created again meanwhile. */
     private static ByteWriter entry(int kind, String service, long generation, int payloadBytes) {
         return entry(kind, payloadBytes).putText(service).putLong(generation);
     }

@@ -62,7 +62,7 @@ final class ReplicatedService implements ReplicationContext {
     private volatile ServiceInfo publishedInfo;
     private volatile Optional<Replica> publishedReader = Optional.empty();
 
-    /** @param generation the index at which the service is founded */
+    /** @param generation the index at which the service is created */
     ReplicatedService(ServicesStateMachine machine, ServiceDescriptor descriptor, long generation, ServiceState state) {
         this.machine = machine;
         this.descriptor = descriptor;
@@ -135,8 +135,8 @@ final class ReplicatedService implements ReplicationContext {
         return machine.localReplica(name());
     }
 
-    /** Whether another object may found the service again, because that loses no state. */
-    boolean canBeFounded() {
+    /** Whether another object may create the service again, because that loses no state. */
+    boolean canBeCreated() {
         return replicas.isEmpty() && !(descriptor.stateful() && state.hasCheckpoint());
     }
 

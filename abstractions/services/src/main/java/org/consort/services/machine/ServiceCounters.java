@@ -10,5 +10,5 @@ final class ServiceCounters extends ModelCounters {
     final LongAdder failures = new LongAdder();
     final LongAdder mismatches = new LongAdder();
     final LongAdder checkpoints = new LongAdder();
-    final LongAdder founded = new LongAdder();
+    final LongAdder created = new LongAdder();
 }

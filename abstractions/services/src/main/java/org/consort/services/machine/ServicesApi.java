@@ -352,7 +352,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         all.put("services.mismatches", counters.mismatches.toString());
         all.put("services.failures", counters.failures.toString());
         all.put("services.checkpoints", counters.checkpoints.toString());
-        all.put("services.founded", counters.founded.toString());
+        all.put("services.created", counters.created.toString());
         all.put("services.malformed", counters.malformed.toString());
         all.put("services.objects", String.valueOf(registry.names().size()));
         all.put("services.refused", counters.refused.toString());

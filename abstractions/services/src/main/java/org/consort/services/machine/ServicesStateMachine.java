@@ -257,10 +257,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     /**
      * An endpoint ends with its only object. Its name belongs to one run of one framework, so it would otherwise stay
-     * forever. A service whose founder has not saved a state ends too.
+     * forever. A service whose creator has not saved a state ends too.
      */
     private void removeIfEnded(ReplicatedService service) {
-        if (service.canBeFounded()
+        if (service.canBeCreated()
                 && (service.descriptor().stateful() || service.name().startsWith(ServiceSpec.ENDPOINT_PREFIX))) {
             remove(service, "the service was withdrawn");
             changed(service.name());
@@ -330,8 +330,8 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                     + " services: use another group for more");
         } else {
             refusal = service(name)
-                    .filter(known -> !known.canBeFounded())
-                    .orElseGet(() -> found(member, request.descriptor()))
+                    .filter(known -> !known.canBeCreated())
+                    .orElseGet(() -> create(member, request.descriptor()))
                     .replicate(member, request, index);
         }
         if (member.equals(self())) {
@@ -341,15 +341,15 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         service(name).ifPresentOrElse(ReplicatedService::settle, () -> changed(name));
     }
 
-    private ReplicatedService found(MemberId founder, ServiceDescriptor descriptor) {
-        long history = ServiceOperation.history(founder.incarnation(), index, NOTHING);
+    private ReplicatedService create(MemberId creator, ServiceDescriptor descriptor) {
+        long history = ServiceOperation.history(creator.incarnation(), index, NOTHING);
         ReplicatedService service = new ReplicatedService(this, descriptor, index, new ServiceState(history));
         service(descriptor.name()).ifPresent(old -> {
             remove(old, "all members that knew the result of the call are gone");
             service.inheritIds(old);
         });
         services.put(descriptor.name(), service);
-        counters().founded.increment();
+        counters().created.increment();
         return service;
     }
 

@@ -239,7 +239,7 @@ class ReplicaFailuresTest extends InventoryFixture {
     }
 
     @Test
-    void a_failed_object_does_not_found_a_removed_service_with_its_damaged_state() {
+    void a_failed_object_does_not_create_a_removed_service_with_its_damaged_state() {
         Warehouse only = new Warehouse(100);
         only.fatalQuantity = 7;
         start(0, only);

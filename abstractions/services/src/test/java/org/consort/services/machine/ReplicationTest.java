@@ -45,7 +45,7 @@ class ReplicationTest {
         return cluster.at(at).proxy(NotesService.class, "ledger").addLater(text);
     }
 
-    /** One member has founded the service, and another one has got the state from it. No snapshot was taken since. */
+    /** One member has created the service, and another one has got the state from it. No snapshot was taken since. */
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
     void the_state_is_there_after_all_members_have_restarted_with_their_logs(String algorithm) {
@@ -266,7 +266,7 @@ class ReplicationTest {
     void a_call_that_is_refused_after_the_group_has_split_has_an_unknown_outcome() {
         Cluster cluster = cluster("active", 2, 1);
         CompletableFuture<Integer> onItsWay = add(cluster, 1, "x");
-        cluster.changeLine();
+        cluster.changeTimeline();
         cluster.crash(0);
 
         assertInstanceOf(OutcomeUnknownException.class, failure(cluster, onItsWay));
@@ -278,7 +278,7 @@ class ReplicationTest {
         Cluster cluster = cluster("active", 2, 1);
         String name = cluster.at(1).list().keySet().iterator().next();
         CompletableFuture<Void> onItsWay = cluster.at(1).remove(name);
-        cluster.changeLine();
+        cluster.changeTimeline();
 
         assertInstanceOf(OutcomeUnknownException.class, cluster.failure(onItsWay));
         assertInstanceOf(

@@ -39,7 +39,7 @@ final class ClientWatch {
     private final Store store;
     private final ResponseBudget budget;
     private final long id;
-    private final long line;
+    private final long timeline;
     private final Set<WatchCreateRequest.Filter> filters;
     /** Only the flags; the client decides how large the rest is. */
     private final WatchCreateRequest options;
@@ -74,7 +74,7 @@ final class ClientWatch {
         this.store = store;
         this.budget = budget;
         this.id = request.getWatchId();
-        this.line = store.view().line();
+        this.timeline = store.view().timeline();
         this.filters = Set.copyOf(request.getFiltersList());
         this.options = WatchCreateRequest.newBuilder()
                 .setPrevKv(request.getPrevKv())
@@ -142,14 +142,14 @@ final class ClientWatch {
     }
 
     /**
-     * With the quorum protocol, a replica goes back only to recover from its log. In the same line, it then repeats the
-     * same writes.
+     * With the quorum protocol, a replica goes back only to recover from its log. In the same timeline, it then repeats
+     * the same writes.
      */
     private void skip(long after, long to) {
         unsubscribe();
         store.whenJoined(call, () -> {
             if (to < after
-                    && store.view().line() == line
+                    && store.view().timeline() == timeline
                     && store.group().stack().protocol().equals("quorum")) {
                 resume();
             } else if (!isClosed) {

@@ -123,7 +123,7 @@ final class Store {
 
     /**
      * Whether the store is new, and most of the static members are missing. They may have the real store: a node that
-     * was told to found a group does so without them.
+     * was told to bootstrap a group does so without them.
      */
     boolean awaitsFirstMajority() {
 
@@ -169,11 +169,11 @@ final class Store {
                         : failedFuture(failure));
     }
 
-    /** The cluster ID changes with the line, because revisions may then be reused. */
+    /** The cluster ID changes with the timeline, because revisions may then be reused. */
     ResponseHeader header(long revision) {
         View view = view();
         return ResponseHeader.newBuilder()
-                .setClusterId(view.line())
+                .setClusterId(view.timeline())
                 .setMemberId(memberId)
                 .setRevision(Math.max(1, revision))
                 .setRaftTerm(view.number())

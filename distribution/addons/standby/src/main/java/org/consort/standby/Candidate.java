@@ -50,7 +50,7 @@ public final class Candidate {
         guards = Guard.Launcher.probe(settings);
         StandbyTable table = new StandbyTable(node, line.value("--group"));
         // Refuses an unsafe policy now, not only at the first takeover.
-        table.line();
+        table.timeline();
         name = line.value("--name").orElse(table.nodeName());
         StandbySettings.checkName("candidate", name);
         lease = new ServiceLease(table, settings, name, Uptime::millis);

@@ -38,8 +38,8 @@ final class ServiceLease {
     /** The candidate that was last allowed to start the daemon, until it confirms that the daemon has stopped. */
     private static final String RUNNING = "running";
 
-    /** The line in which the daemon was last allowed to start. In another line, the row may be out of date. */
-    private static final String LINE = "line";
+    /** The timeline in which the daemon was last allowed to start. In another timeline, the row may be out of date. */
+    private static final String TIMELINE = "timeline";
 
     /** What {@code standby list} shows. No decision about who may hold the lease depends on it. */
     enum State {
@@ -70,7 +70,7 @@ final class ServiceLease {
     private long unchangedSinceMillis;
 
     private String claim = "";
-    private String line = "";
+    private String timeline = "";
     private long token;
     private long deadlineMillis;
     private long notBeforeMillis;
@@ -121,11 +121,11 @@ final class ServiceLease {
                 Map.of(HOLDER, name, CLAIM, claim, LEASE_MILLIS, Long.toString(settings.leaseMillis())))) {
             return false;
         }
-        // After the claim, so that the line can't be older than the claim's.
-        line = table.line()
+        // After the claim, so that the timeline can't be older than the claim's.
+        timeline = table.timeline()
                 .orElseThrow(() ->
                         new IOException("the node has not met another member yet; if this lasts, check its seeds"));
-        notBeforeMillis = receivedMillis + (line.equals(row.get(LINE)) ? 0 : StandbySettings.MAX_LEASE_MILLIS);
+        notBeforeMillis = receivedMillis + (timeline.equals(row.get(TIMELINE)) ? 0 : StandbySettings.MAX_LEASE_MILLIS);
         deadlineMillis = sentMillis + holdMillis();
         token = row.revision();
         mayRelease = false;
@@ -147,7 +147,7 @@ final class ServiceLease {
      * start.
      */
     void activate() throws IOException {
-        renew(Map.of(RUNNING, name, LINE, line));
+        renew(Map.of(RUNNING, name, TIMELINE, timeline));
     }
 
     /** Moves the deadline, or finds that the lease is lost. */

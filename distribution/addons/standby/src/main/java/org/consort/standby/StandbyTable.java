@@ -56,10 +56,11 @@ final class StandbyTable {
     }
 
     /**
-     * The line of the group's history, which changes whenever acknowledged writes may have been lost. Empty until the
-     * node has joined, or has been joined: a node without its seeds or its disk may have founded a second group.
+     * The timeline of the group's history, which changes whenever acknowledged writes may have been lost. Empty until
+     * the node has joined, or has been joined: a node without its seeds or its disk may have bootstrapped a second
+     * group.
      */
-    Optional<String> line() throws IOException {
+    Optional<String> timeline() throws IOException {
         if (!(send("GET", "/" + group, Map.of()).get("view") instanceof Map<?, ?> view)) {
             return Optional.empty();
         } else if (!String.valueOf(view.get("policy")).matches("(?i)majority|static")) {
@@ -68,8 +69,8 @@ final class StandbyTable {
                     "group '" + group + "' has the policy 'last-survivor', so both sides of a partition would run the"
                             + " daemon: use a group with the policy 'majority' or 'static'");
         }
-        boolean isFoundingView = view.get("number") instanceof Number number && number.longValue() == 1;
-        return isFoundingView ? Optional.empty() : Optional.of(String.valueOf(view.get("line")));
+        boolean isBootstrapView = view.get("number") instanceof Number number && number.longValue() == 1;
+        return isBootstrapView ? Optional.empty() : Optional.of(String.valueOf(view.get("timeline")));
     }
 
     /** Executes a transaction, and returns the rows that it reads. Returns empty if a condition does not hold. */

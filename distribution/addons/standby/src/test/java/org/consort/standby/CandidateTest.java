@@ -63,8 +63,8 @@ class CandidateTest {
                 "6000",
                 "running",
                 unfenced,
-                "line",
-                Long.toHexString(consort.group("a").view().line())));
+                "timeline",
+                Long.toHexString(consort.group("a").view().timeline())));
         Fixture.run(node, "db create objects.standby");
         Fixture.run(node, "db put objects.standby holder/web " + row);
     }

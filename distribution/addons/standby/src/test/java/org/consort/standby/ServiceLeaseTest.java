@@ -103,13 +103,13 @@ class ServiceLeaseTest {
         return consort.group("a").get(Database.class);
     }
 
-    private void foundAgain() {
-        foundAlone();
+    private void bootstrapAgain() {
+        bootstrapAlone();
         consort.start("b");
         consort.awaitView("a", "b");
     }
 
-    private void foundAlone() {
+    private void bootstrapAlone() {
         consort.stop("b");
         consort.awaitView("a");
         consort.stop("a");
@@ -222,7 +222,7 @@ class ServiceLeaseTest {
 
     @Test
     void a_group_that_has_lost_its_state_waits_for_the_forgotten_holder() throws IOException {
-        foundAgain();
+        bootstrapAgain();
         acquire(b);
         release(b);
         a.renew();
@@ -245,8 +245,8 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void a_node_that_has_founded_a_group_of_its_own_starts_no_daemon() {
-        foundAlone();
+    void a_node_that_has_bootstrapped_a_group_of_its_own_starts_no_daemon() {
+        bootstrapAlone();
 
         assertThrows(IOException.class, b::tryAcquire);
         assertFalse(b.isHeld());
@@ -257,7 +257,7 @@ class ServiceLeaseTest {
         release(a);
         String backup = database().read(TABLE, ROW).join().orElseThrow().text();
         assertEquals(0, millisUntilStart(a));
-        foundAgain();
+        bootstrapAgain();
         database().create(TABLE).join();
         database().put(TABLE, ROW, backup.getBytes(StandardCharsets.UTF_8)).join();
 
@@ -267,7 +267,7 @@ class ServiceLeaseTest {
     @Test
     void a_group_whose_minority_may_continue_is_refused() {
         policy = "last-survivor";
-        foundAgain();
+        bootstrapAgain();
 
         assertThrows(CommandException.class, b::tryAcquire);
     }

@@ -74,7 +74,7 @@ class BackupCommandsTest {
 
     @BeforeEach
     void back_up_one_row() throws IOException {
-        found("old");
+        bootstrap("old");
         database.create("t").join();
         put("saved");
         file = backup("first");
@@ -114,7 +114,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void a_restore_is_refused_if_the_clock_is_behind_the_last_forced_line() throws IOException {
+    void a_restore_is_refused_if_the_clock_is_behind_the_last_forced_timeline() throws IOException {
         clockAheadMillis = 3_600_000;
         group.changeStack(group.stack(), Force.EVEN_IF_ORDERING).join();
         run(0, "restore", backup("forced"), "--to", log("new"));
@@ -174,7 +174,7 @@ class BackupCommandsTest {
         other.leave().join();
         put("newer");
 
-        found("new");
+        bootstrap("new");
         assertEquals("newer", value(database));
     }
 
@@ -281,7 +281,7 @@ class BackupCommandsTest {
     void the_warning_of_overwritten_entries_ends_when_their_file_is_deleted() throws IOException {
         stop_all();
         Path entries = Files.createFile(log("old").resolve("overwritten-000000001.review"));
-        found("old");
+        bootstrap("old");
         Await.real(20_000).until("the warning", () -> group.status().has(Group.Condition.Kind.ENTRIES_OVERWRITTEN));
 
         Files.delete(entries);
@@ -313,10 +313,10 @@ class BackupCommandsTest {
 
     private void restore(Path from, String node) {
         run(0, "restore", from, "--to", log(node));
-        found(node);
+        bootstrap(node);
     }
 
-    private void found(String node) {
+    private void bootstrap(String node) {
         stop_all();
         group = start(node);
         group.joined().join();
@@ -329,7 +329,8 @@ class BackupCommandsTest {
                 new HostModules(load(TransportFactory.class), load(ProtocolFactory.class), load(ModelFactory.class)),
                 environment(name));
         nodes.add(node);
-        return node.join(stack.apply(GroupSettings.named("g").seeds(seeds).with("found.delay.ms", "0")), new Faulty());
+        return node.join(
+                stack.apply(GroupSettings.named("g").seeds(seeds).with("bootstrap.delay.ms", "0")), new Faulty());
     }
 
     private Environment environment(String name) {

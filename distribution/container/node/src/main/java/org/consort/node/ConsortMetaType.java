@@ -128,13 +128,13 @@ public final class ConsortMetaType implements MetaTypeProvider {
                         AttributeForm.choice(
                                 "policy",
                                 "Policy",
-                                "Which members may form the next view. The founder's setting applies",
+                                "Which members may form the next view. The bootstrap node's setting applies",
                                 choices("policy", "majority", Stream.of("last-survivor", "static")))),
                 List.of(
                         AttributeForm.list(
                                 "seeds",
                                 "Seeds",
-                                "Where to look for the group. The first seed founds it if it does not exist"),
+                                "Where to look for the group. The first seed bootstraps it if it does not exist"),
                         AttributeForm.list("abstractions", "Models", "Models of the group; empty for all installed")));
     }
 

@@ -17,8 +17,8 @@ public final class GroupConfiguration {
     static final Map<String, String> DEFAULT_STACK = Map.of("protocol", "ring", "transport", "tcp");
 
     private static final List<String> OWN_KEYS = List.of("name", "protocol", "transport", "seeds");
-    private static final List<String> PLAIN_KEYS =
-            List.of("name", "protocol", "transport", "seeds", "policy", "found", "abstractions", "workers", "security");
+    private static final List<String> PLAIN_KEYS = List.of(
+            "name", "protocol", "transport", "seeds", "policy", "bootstrap", "abstractions", "workers", "security");
 
     private GroupConfiguration() {}
 

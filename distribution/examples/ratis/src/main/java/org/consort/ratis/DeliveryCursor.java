@@ -64,7 +64,13 @@ final class DeliveryCursor {
 
     private Optional<UndeliveredTail.Entry> enter(Stream<Member> members, int nextOrdinal) {
         view = new View(
-                view.line(), state.view(), nextIndex++, view.policy(), view.quorumOf(), nextOrdinal, members.toList());
+                view.timeline(),
+                state.view(),
+                nextIndex++,
+                view.policy(),
+                view.quorumOf(),
+                nextOrdinal,
+                members.toList());
         return Optional.of(new UndeliveredTail.Entered(view));
     }
 

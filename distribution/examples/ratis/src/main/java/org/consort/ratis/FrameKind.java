@@ -1,6 +1,6 @@
 package org.consort.ratis;
 
-/** A frame is {@code kind 1 | line 8 | number 8 | length 4 | bytes}. */
+/** A frame is {@code kind 1 | timeline 8 | number 8 | length 4 | bytes}. */
 enum FrameKind {
     // Ratis's requests and their replies. The number identifies the call, and the bytes are Ratis's protobuf message.
     REQUEST_VOTE,

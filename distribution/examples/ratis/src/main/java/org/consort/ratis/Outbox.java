@@ -24,11 +24,11 @@ final class Outbox {
     private final Queue<Envelope> queue = new ConcurrentLinkedQueue<>();
 
     private final ProtocolContext context;
-    private final long line;
+    private final long timeline;
 
-    Outbox(ProtocolContext context, long line) {
+    Outbox(ProtocolContext context, long timeline) {
         this.context = context;
-        this.line = line;
+        this.timeline = timeline;
     }
 
     /** Queues a frame. Any thread. */
@@ -67,7 +67,7 @@ final class Outbox {
         int length = envelope.bytes().length;
         Frame frame = context.newFrame()
                 .putByte(envelope.kind().ordinal())
-                .putLong(line)
+                .putLong(timeline)
                 .putLong(envelope.number())
                 .putInt(length);
         if (length > 0) {

@@ -91,11 +91,12 @@ final class RatisProtocol implements Protocol {
         ordinal = view.members().get(view.rankOf(self)).ordinal();
         leaderSeenNanos = nowNanos;
         pollNanos = nowNanos;
-        outbox = new Outbox(context, view.line());
+        outbox = new Outbox(context, view.timeline());
         rpc = new FrameRpc(outbox, settings);
         cursor = new DeliveryCursor(view, start.nextIndex(), ordinal);
         pending = new PendingCommands(ordinal, settings.requestTimeoutNanos());
-        server = new RatisServer(settings, self, new UUID(view.line(), start.epoch()), context, workers.create(self));
+        server = new RatisServer(
+                settings, self, new UUID(view.timeline(), start.epoch()), context, workers.create(self));
         reconfiguration = new Reconfiguration(self, server, cursor, pending);
         if (start.joins()) {
             server.start(List.of(), rpc);
@@ -143,11 +144,11 @@ final class RatisProtocol implements Protocol {
     public void onFrame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
         ByteReader in = new ByteReader(slab, offset, length);
         FrameKind kind = in.getEnum(FrameKind.values());
-        long line = in.getLong();
+        long timeline = in.getLong();
         long number = in.getCounter();
         ByteBuffer bytes = in.getBytesView(ProtocolContext.FRAME_LIMIT_BYTES);
         in.atEnd();
-        if (line != cursor.view().line() || context.isOut()) {
+        if (timeline != cursor.view().timeline() || context.isOut()) {
             return;
         }
         switch (kind) {

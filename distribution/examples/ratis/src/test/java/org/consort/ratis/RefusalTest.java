@@ -42,7 +42,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class RefusalTest {
 
     private static final ProtocolStack RATIS = ProtocolStack.of("ratis");
-    private static final GroupSettings GROUP = GroupSettings.named("g").with("found.delay.ms", "0");
+    private static final GroupSettings GROUP = GroupSettings.named("g").with("bootstrap.delay.ms", "0");
 
     private final RatisFactory ratis = new RatisFactory();
     private final Deque<AutoCloseable> open = new ArrayDeque<>();

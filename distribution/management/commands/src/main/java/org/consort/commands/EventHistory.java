@@ -51,7 +51,7 @@ public final class EventHistory implements GroupListener {
     @Override
     public void onView(View installed) {
         View before = view;
-        if (before != null && before.line() == installed.line() && before.number() == installed.number()) {
+        if (before != null && before.timeline() == installed.timeline() && before.number() == installed.number()) {
             return;
         }
         view = installed;

@@ -25,7 +25,7 @@ final class GroupHandlers {
     private static final String FORCE_WARNING = """
             If members are missing, bring them back first. The group then continues by itself, and loses nothing.
             --force is for a group whose protocol can no longer order messages, because too many members are gone or the protocol has a bug.
-            Every reachable member reports its log. The member with the longest log continues alone, on a new line.
+            Every reachable member reports its log. The member with the longest log continues alone, on a new timeline.
             All others rejoin it, including those that return later, and first save their own state in a rescue file.
             Entries that only unreachable members had are lost, even if they were acknowledged. If those members are still running as a group,
             everything that they order until they reconnect is lost too.
@@ -45,7 +45,7 @@ final class GroupHandlers {
                         .prints("groups: " + group),
                 new Command("group show [GROUP]", "Show the state of one group", "GET ~").prints(group),
                 new Command("group view [GROUP]", "Show the current view, oldest member first", "GET ~/view")
-                        .prints("view=number index line policy members"),
+                        .prints("view=number index timeline policy members"),
                 new Command("group members [GROUP]", "List the members", "GET ~/members")
                         .prints("members: rank name incarnation ordinal addresses properties self")
                         .example("--watch"),
@@ -78,7 +78,7 @@ final class GroupHandlers {
                                 "Force a blocked group to continue, which can lose acknowledged writes",
                                 "POST ~/stack/force")
                         .sends(stack + ", 'insist': '--insist', 'confirmed': '--yes'}")
-                        .prints("outcome epoch after=lastIndex line missing lost"),
+                        .prints("outcome epoch after=lastIndex timeline missing lost"),
                 new Command("voters list", "List voters and learners", "GET ~/voters").prints(voters),
                 new Command("voters add NAME", "Make a member a voter", "POST ~/voters")
                         .sends("{'add': ['NAME']}")
@@ -237,7 +237,7 @@ final class GroupHandlers {
         StackChangeResult forced = await(
                 request, request.forceStack(stack, fields.flag("insist") ? Force.EVEN_IF_ORDERING : Force.IF_BLOCKED));
         Map<String, Object> facts = facts(forced);
-        facts.put("line", Long.toHexString(forced.line()));
+        facts.put("timeline", Long.toHexString(forced.timeline()));
         facts.put("missing", forced.missing());
         facts.put(
                 "lost",

@@ -16,7 +16,9 @@ import org.consort.SecurityStatus;
 import org.consort.View;
 import org.consort.monitoring.Inventory;
 
-/** The state of groups as JSON. Numbers that serve as names (lines, incarnations) are strings of hexadecimal digits. */
+/**
+ * The state of groups as JSON. Numbers that serve as names (timelines, incarnations) are strings of hexadecimal digits.
+ */
 public final class GroupJson {
 
     private GroupJson() {}
@@ -57,7 +59,7 @@ public final class GroupJson {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("number", view.number());
         facts.put("index", view.index());
-        facts.put("line", Long.toHexString(view.line()));
+        facts.put("timeline", Long.toHexString(view.timeline()));
         facts.put("policy", view.policy());
         facts.put("members", view.members().stream().map(Member::name).toList());
         return facts;

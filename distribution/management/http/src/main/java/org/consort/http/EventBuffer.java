@@ -34,15 +34,15 @@ final class EventBuffer implements GroupListener {
 
     static final int MOST_BYTES = 16 << 20;
     static final int EVENT_BYTES = 256;
-    private static final int MOST_LINES = 1024;
+    private static final int MOST_TIMELINES = 1024;
 
     private final Group group;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition more = lock.newCondition();
     private final TreeMap<Long, GroupEvent> events = new TreeMap<>();
 
-    /** The lines of the history that this node is in, by the index of their first known view. */
-    private final TreeMap<Long, Long> lines = new TreeMap<>();
+    /** The timelines of the history that this node is in, by the index of their first known view. */
+    private final TreeMap<Long, Long> timelines = new TreeMap<>();
 
     private long next;
     private long bytes;
@@ -129,7 +129,7 @@ final class EventBuffer implements GroupListener {
     @Override
     public void onView(View installed) {
         View before = view;
-        if (before != null && before.line() == installed.line() && before.number() == installed.number()) {
+        if (before != null && before.timeline() == installed.timeline() && before.number() == installed.number()) {
             return;
         }
         Receipt at = new Receipt(Math.max(last.epoch(), before == null ? group.epoch() : 0), installed.index());
@@ -147,29 +147,29 @@ final class EventBuffer implements GroupListener {
                 complete = Optional.of(at);
             }
             isJoining = false;
-            noteLine(installed);
+            noteTimeline(installed);
         } finally {
             lock.unlock();
         }
         put(new GroupEvent(at, "view", EVENT_BYTES * (1 + installed.size()), () -> facts));
     }
 
-    private void noteLine(View installed) {
-        if (lines.isEmpty() || lines.lastEntry().getValue() != installed.line()) {
-            lines.tailMap(installed.index()).clear();
-            lines.put(installed.index(), installed.line());
+    private void noteTimeline(View installed) {
+        if (timelines.isEmpty() || timelines.lastEntry().getValue() != installed.timeline()) {
+            timelines.tailMap(installed.index()).clear();
+            timelines.put(installed.index(), installed.timeline());
         }
-        if (lines.size() > MOST_LINES) {
-            lines.pollFirstEntry();
+        if (timelines.size() > MOST_TIMELINES) {
+            timelines.pollFirstEntry();
         }
     }
 
-    /** The id of an event at this position. It has no line if that is not known here. */
+    /** The id of an event at this position. It has no timeline if that is not known here. */
     EventId id(Receipt at) {
         lock.lock();
         try {
-            Map.Entry<Long, Long> line = lines.floorEntry(at.index());
-            return new EventId(at, line == null ? OptionalLong.empty() : OptionalLong.of(line.getValue()));
+            Map.Entry<Long, Long> timeline = timelines.floorEntry(at.index());
+            return new EventId(at, timeline == null ? OptionalLong.empty() : OptionalLong.of(timeline.getValue()));
         } finally {
             lock.unlock();
         }
@@ -234,7 +234,7 @@ final class EventBuffer implements GroupListener {
     private void forgetBefore(Receipt receipt) {
         hasGap = false;
         events.clear();
-        lines.clear();
+        timelines.clear();
         // A position without an event: readers that wait there find out that events are missing.
         next++;
         bytes = 0;

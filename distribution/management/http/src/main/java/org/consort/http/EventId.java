@@ -8,15 +8,15 @@ import org.consort.commands.GroupJson;
 import org.consort.commands.Query;
 
 /**
- * Identifies an event, as {@code EPOCH:INDEX} or {@code EPOCH:INDEX:LINE}.
+ * Identifies an event, as {@code EPOCH:INDEX} or {@code EPOCH:INDEX:TIMELINE}.
  *
  * @param at its position in the log
- * @param line of its view. A group that is founded again uses the same receipts, but on another line
+ * @param timeline of its view. A group that is bootstrapped again uses the same receipts, but on another timeline
  */
-record EventId(Receipt at, OptionalLong line) {
+record EventId(Receipt at, OptionalLong timeline) {
 
     private static final int HEX = 16;
-    private static final Pattern WITH_LINE = Pattern.compile("([^:]*:[^:]*):([0-9a-f]{1,16})");
+    private static final Pattern WITH_TIMELINE = Pattern.compile("([^:]*:[^:]*):([0-9a-f]{1,16})");
 
     /**
      * Parses the id that a client sends.
@@ -24,26 +24,27 @@ record EventId(Receipt at, OptionalLong line) {
      * @throws Problem if it is invalid
      */
     static EventId parse(String text) {
-        Matcher parts = WITH_LINE.matcher(text);
-        boolean hasLine = parts.matches();
-        Receipt at = GroupJson.readReceipt(hasLine ? parts.group(1) : text)
-                .orElseThrow(() ->
-                        Query.wrong("after", "is '" + text + "', but must be EPOCH:INDEX:LINE, or 0:0 for all events"));
+        Matcher parts = WITH_TIMELINE.matcher(text);
+        boolean hasTimeline = parts.matches();
+        Receipt at = GroupJson.readReceipt(hasTimeline ? parts.group(1) : text)
+                .orElseThrow(() -> Query.wrong(
+                        "after", "is '" + text + "', but must be EPOCH:INDEX:TIMELINE, or 0:0 for all events"));
         return new EventId(
-                at, hasLine ? OptionalLong.of(Long.parseUnsignedLong(parts.group(2), HEX)) : OptionalLong.empty());
+                at, hasTimeline ? OptionalLong.of(Long.parseUnsignedLong(parts.group(2), HEX)) : OptionalLong.empty());
     }
 
     /** @throws Problem if this id could stand for different events */
-    EventId requireLine() {
-        if (line.isEmpty() && !at.equals(Receipt.NONE)) {
+    EventId requireTimeline() {
+        if (timeline.isEmpty() && !at.equals(Receipt.NONE)) {
             throw Query.wrong(
-                    "after", "has no line: use " + at + ":LINE, with the line of the last 'begin' or 'view' event");
+                    "after",
+                    "has no timeline: use " + at + ":TIMELINE, with the timeline of the last 'begin' or 'view' event");
         }
         return this;
     }
 
     @Override
     public String toString() {
-        return line.isPresent() ? at + ":" + Long.toHexString(line.getAsLong()) : at.toString();
+        return timeline.isPresent() ? at + ":" + Long.toHexString(timeline.getAsLong()) : at.toString();
     }
 }

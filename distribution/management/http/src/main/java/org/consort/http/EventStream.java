@@ -82,7 +82,7 @@ final class EventStream {
             return next.get();
         }
         String why = seen.get().equals(NOTHING)
-                ? "this node can't find that event in its history: the group may have been founded again"
+                ? "this node can't find that event in its history: the group may have been bootstrapped again"
                 : "the events after " + seen.get() + " are no longer kept, or this node never received them";
         write(compacted(why + ". Read the state again"));
         return events.first();

@@ -90,7 +90,7 @@ final class EventStreams {
     private static boolean isInHistory(EventId seen, EventBuffer events, ApiRequest request)
             throws InterruptedException {
         Receipt at = seen.at();
-        if (seen.line().isEmpty()) {
+        if (seen.timeline().isEmpty()) {
             return at.equals(Receipt.NONE);
         }
         if (!seen.equals(events.id(at)) && isBeyond(at, events.last())) {
@@ -110,7 +110,7 @@ final class EventStreams {
                 .query()
                 .text("after")
                 .map(EventId::parse)
-                .map(EventId::requireLine)
+                .map(EventId::requireTimeline)
                 .or(() ->
                         Optional.ofNullable(request.getHeader("Last-Event-ID")).map(EventId::parse));
     }

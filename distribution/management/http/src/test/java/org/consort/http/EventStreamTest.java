@@ -149,7 +149,7 @@ class EventStreamTest {
     }
 
     @Test
-    void a_client_gets_the_messages_of_a_group_that_is_founded_again_while_it_reads() throws Exception {
+    void a_client_gets_the_messages_of_a_group_that_is_bootstrapped_again_while_it_reads() throws Exception {
         View old = EventBufferTest.view(1, 1, A);
         events.onView(old);
         completeFrom(21);
@@ -157,7 +157,7 @@ class EventStreamTest {
                 Optional.of(new Receipt(1, 21)),
                 () -> {
                     events.onState(Group.State.JOINING, "taken for dead");
-                    events.onView(new View(old.line() + 1, 1, 1, old.policy(), List.of(), 1, old.members()));
+                    events.onView(new View(old.timeline() + 1, 1, 1, old.policy(), List.of(), 1, old.members()));
                     deliver(2, 1);
                 },
                 events::close);

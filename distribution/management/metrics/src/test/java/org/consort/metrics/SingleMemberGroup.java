@@ -38,7 +38,7 @@ final class SingleMemberGroup implements AutoCloseable {
 
     SingleMemberGroup() throws Exception {
         node = org.consort.Node.start(NodeSettings.named("a").with("tcp", "port", "0"));
-        group = node.join(GroupSettings.named("orders").protocol("quorum").with("found.delay.ms", "0"));
+        group = node.join(GroupSettings.named("orders").protocol("quorum").with("bootstrap.delay.ms", "0"));
         group.joined().get(60, TimeUnit.SECONDS);
         watched.groups().add(group);
         watched.transports().put(idle, "idle");

@@ -1,6 +1,6 @@
 package com.example.shop;
 
-import org.consort.objects.Lease;
+import org.consort.objects.Grant;
 import org.consort.spring.boot.Leader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,9 +12,9 @@ class Billing {
     private static final Logger LOG = LoggerFactory.getLogger(Billing.class);
 
     @Leader("billing")
-    void run(Lease lease) throws InterruptedException {
+    void run(Grant grant) throws InterruptedException {
         while (true) {
-            LOG.info("Billing with token {}", lease.fencingToken());
+            LOG.info("Billing with token {}", grant.fencingToken());
             Thread.sleep(5000);
         }
     }

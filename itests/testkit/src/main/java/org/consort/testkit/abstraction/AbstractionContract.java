@@ -91,11 +91,11 @@ public abstract class AbstractionContract {
         register(model.api(), effect -> {});
         feed(model.begin(), log(12), 0);
         model.end();
-        model.begin().found();
+        model.begin().bootstrap();
         TestedModel fresh = new TestedModel(factory(), settings());
         register(fresh.api(), effect -> {});
         fresh.begin().end();
-        fresh.begin().found();
+        fresh.begin().bootstrap();
         assertArrayEquals(settled(fresh).state(), settled(model).state());
     }
 

@@ -35,7 +35,7 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
     private final Deque<Runnable> submissions = new ArrayDeque<>();
     private View view;
     private long index = 1;
-    private long line;
+    private long timeline;
     private int nextOrdinal;
 
     /** Creates a cluster whose first view has this many members. They are named {@code m0}, {@code m1}, and so on. */
@@ -43,9 +43,9 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         this(size, 0);
     }
 
-    /** The same for a group that is founded at this time, in milliseconds since 1970. */
-    protected ModelCluster(int size, long foundedMillis) {
-        line = foundedMillis << Short.SIZE | 1;
+    /** The same for a group that is bootstrapped at this time, in milliseconds since 1970. */
+    protected ModelCluster(int size, long bootstrapMillis) {
+        timeline = bootstrapMillis << Short.SIZE | 1;
         List<Member> members = new ArrayList<>();
         while (members.size() < size) {
             members.add(nextMember());
@@ -170,9 +170,9 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         changeView();
     }
 
-    /** Continues the group on another line, as after a partition. */
-    public void changeLine() {
-        line++;
+    /** Continues the group on another timeline, as after a partition. */
+    public void changeTimeline() {
+        timeline++;
         changeView();
     }
 
@@ -246,7 +246,7 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
     }
 
     private View view(List<Member> members) {
-        return new View(line, index, index, View.Policy.MAJORITY, List.of(), nextOrdinal, members);
+        return new View(timeline, index, index, View.Policy.MAJORITY, List.of(), nextOrdinal, members);
     }
 
     private Member nextMember() {

@@ -71,7 +71,7 @@ final class TestedModel {
      * Applies a first view with only this incarnation. Until a machine is in the view, it must assume that it is
      * replaying the log.
      */
-    void found() {
+    void bootstrap() {
         machine()
                 .viewChanged(new View(
                         9,

@@ -46,13 +46,13 @@ public final class AcknowledgedStays implements Property {
 
     private static boolean isBefore(Event.Settled settled, View view, History history) {
         Optional<View> of = viewAt(settled, history);
-        boolean apart = of.isPresent() && areApartByForce(of.get().line(), view.line());
+        boolean apart = of.isPresent() && areApartByForce(of.get().timeline(), view.timeline());
         return !apart && of.map(View::number).orElse(0L) < view.number();
     }
 
-    /** Two lines of which one was forced: the one that does not prevail continues only until it meets the other. */
-    private static boolean areApartByForce(long line, long other) {
-        return line != other && View.forces(line) + View.forces(other) > 0;
+    /** Two timelines of which one was forced: the one that does not prevail continues only until it meets the other. */
+    private static boolean areApartByForce(long timeline, long other) {
+        return timeline != other && View.forces(timeline) + View.forces(other) > 0;
     }
 
     /** The view that the origin was in when it learned the outcome. */

@@ -14,8 +14,8 @@ import org.consort.testkit.check.ViewSegment.ViewId;
 
 /**
  * Checks that no acknowledged submission is lost if only a minority of a view dies before the next view. Every member
- * must have the submission in its state at the end of the run, whichever line it is on and however it got its state. In
- * a durable group, any number of members may die.
+ * must have the submission in its state at the end of the run, whichever timeline it is on and however it got its
+ * state. In a durable group, any number of members may die.
  *
  * <p>A group can't weaken this guarantee by shrinking. For this check, a view replaces the previous one only if the
  * members that stay outnumber the live members that it excludes. There is no guarantee if an operator lets two sides
@@ -106,7 +106,7 @@ public final class AcknowledgedSurvives implements Property {
             long leftOut = last.members().stream()
                     .filter(member -> next.member(member.name()).isEmpty() && !dead.contains(member.id()))
                     .count();
-            return stay > leftOut && (next.line() != last.line() || next.number() > last.number());
+            return stay > leftOut && (next.timeline() != last.timeline() || next.number() > last.number());
         }
 
         private long countAlive(View of) {

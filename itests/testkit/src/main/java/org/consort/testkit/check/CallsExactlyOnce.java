@@ -13,14 +13,14 @@ import java.util.TreeMap;
  * Checks the calls of a replicated service that appends to a list. An acknowledged call must appear exactly once in
  * every later read, at the position that was returned to its caller. A call with an unknown outcome appears at most
  * once, and a call that was not executed never appears. All reads must be prefixes of one list, unless the service lost
- * its state and was founded again. Not thread-safe.
+ * its state and was bootstrapped again. Not thread-safe.
  */
 public final class CallsExactlyOnce {
 
     /**
      * The result that a caller received.
      *
-     * @param lineage identifies the founding of the service
+     * @param lineage identifies the bootstrapping of the service
      * @param place the position in the list, starting at 1
      * @param as the list element: the call's ID, then {@code @} and a value that only the executing object knew
      */
@@ -101,7 +101,7 @@ public final class CallsExactlyOnce {
         return all.size();
     }
 
-    /** How often the service was founded, as far as the reads show. */
+    /** How often the service was bootstrapped, as far as the reads show. */
     public int lineages() {
         return longest().size();
     }

@@ -14,7 +14,7 @@ public sealed interface Event {
     record Submitted(MemberId at, SubmissionTag tag) implements Event {}
 
     /**
-     * The process adopted a state, as a founder or by state transfer.
+     * The process adopted a state, as a bootstrap node or by state transfer.
      *
      * @param lastIndex index of the last entry that the state contains
      * @param state digest of the state

@@ -10,7 +10,7 @@ import org.consort.MemberId;
 
 /**
  * Checks that each process delivers the log without gaps. If all entries are recorded, indexes must be consecutive.
- * Otherwise they must increase, and no process may skip an entry that another process on its line delivered.
+ * Otherwise they must increase, and no process may skip an entry that another process on its timeline delivered.
  */
 public final class GapFreeness implements Property {
 

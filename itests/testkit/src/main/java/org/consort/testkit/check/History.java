@@ -18,7 +18,7 @@ public final class History {
      *
      * @param consecutive true if every entry of the log was recorded, so that indexes have no gap; false if the log has
      *     entries that the recorder does not see
-     * @param divergent true if two lines may continue side by side: last-survivor policy under a partition
+     * @param divergent true if two timelines may continue side by side: last-survivor policy under a partition
      * @param durable true if the group keeps its log on disk
      * @param everyMemberVotes true if each member of a view has a vote on the next one; false if the protocol chooses
      *     the voters
@@ -35,9 +35,9 @@ public final class History {
     private final List<Event> events = new ArrayList<>();
     private List<ViewSegment> segments = List.of();
     private int cutFrom = -1;
-    private final Set<Long> lines = new HashSet<>();
+    private final Set<Long> timelines = new HashSet<>();
     private int stepFrom;
-    private int newLineAt = -1;
+    private int newTimelineAt = -1;
 
     /** An empty history. */
     public History(Rules rules) {
@@ -50,41 +50,41 @@ public final class History {
     }
 
     /**
-     * True if two lines may differ: the rules allow it, or the group continued from the remaining copies of its state,
-     * which {@link RemainingCopiesContinue} checks.
+     * True if two timelines may differ: the rules allow it, or the group continued from the remaining copies of its
+     * state, which {@link RemainingCopiesContinue} checks.
      */
     public boolean isDivergent() {
-        return rules.divergent() || lines.size() > 1;
+        return rules.divergent() || timelines.size() > 1;
     }
 
     /** Adds an event. */
     public void add(Event event) {
         if (event instanceof Event.Began began) {
-            lines.add(began.view().line());
+            timelines.add(began.view().timeline());
         } else if (event instanceof Event.Installed installed) {
-            lines.add(installed.view().line());
+            timelines.add(installed.view().timeline());
         }
         if (events.isEmpty() || !events.get(events.size() - 1).at().equals(event.at())) {
             stepFrom = events.size();
         }
-        if (lines.size() > 1 && newLineAt < 0) {
-            newLineAt = stepFrom;
+        if (timelines.size() > 1 && newTimelineAt < 0) {
+            newTimelineAt = stepFrom;
         }
         events.add(event);
     }
 
     /**
-     * Returns the history up to the point at which the group continued on a new line, or empty if it never did. In that
-     * part, processes must not diverge unless the rules allow it. The first member to continue delivers the entries
-     * that it had accepted. These deliveries belong to the new line, and no event of another process comes between
-     * them.
+     * Returns the history up to the point at which the group continued on a new timeline, or empty if it never did. In
+     * that part, processes must not diverge unless the rules allow it. The first member to continue delivers the
+     * entries that it had accepted. These deliveries belong to the new timeline, and no event of another process comes
+     * between them.
      */
-    Optional<History> beforeNewLine() {
-        if (newLineAt < 0 || rules.divergent()) {
+    Optional<History> beforeNewTimeline() {
+        if (newTimelineAt < 0 || rules.divergent()) {
             return Optional.empty();
         }
         History before = new History(rules);
-        events.subList(0, newLineAt).forEach(before::add);
+        events.subList(0, newTimelineAt).forEach(before::add);
         return Optional.of(before);
     }
 

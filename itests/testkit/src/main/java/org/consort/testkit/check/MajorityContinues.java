@@ -53,7 +53,7 @@ public final class MajorityContinues implements Property {
         long silent = last.members().stream()
                 .filter(m -> !next.contains(m.id()) && !ended.contains(m.id()))
                 .count();
-        boolean sameLine = last.line() == next.line();
-        return last.policy() != View.Policy.MAJORITY || !sameLine || stay > silent && next.size() <= 2 * stay;
+        boolean sameTimeline = last.timeline() == next.timeline();
+        return last.policy() != View.Policy.MAJORITY || !sameTimeline || stay > silent && next.size() <= 2 * stay;
     }
 }

@@ -33,11 +33,11 @@ public interface Property {
     }
 
     /**
-     * Returns the first violation of any property, prefixed with the property's name. The history before a new line is
-     * also checked separately.
+     * Returns the first violation of any property, prefixed with the property's name. The history before a new timeline
+     * is also checked separately.
      */
     static Optional<String> firstViolation(History history) {
-        Optional<String> before = history.beforeNewLine().flatMap(Property::firstViolation);
+        Optional<String> before = history.beforeNewTimeline().flatMap(Property::firstViolation);
         return before.isPresent() ? before : violationOf(history);
     }
 

@@ -12,9 +12,9 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * Checks when a blocked group may start a new line without an operator. At least half of its last view must have ended,
- * and no live member may be in a later view than the member that continues. Only then may the new line differ from what
- * the dead members delivered.
+ * Checks when a blocked group may start a new timeline without an operator. At least half of its last view must have
+ * ended, and no live member may be in a later view than the member that continues. Only then may the new timeline
+ * differ from what the dead members delivered.
  *
  * <p>If fewer members have ended, no delivered entry may be lost. This case arises when a protocol changes its voters
  * in two steps, and some new voters die before they confirm the first step. The protocol is then stuck although a
@@ -29,7 +29,7 @@ public final class RemainingCopiesContinue implements Property {
         }
         Map<MemberId, View> views = new HashMap<>();
         Set<MemberId> ended = new HashSet<>();
-        Set<Long> lines = new HashSet<>();
+        Set<Long> timelines = new HashSet<>();
         long delivered = 0;
         List<Event> events = history.events();
         for (int i = 0; i < events.size(); i++) {
@@ -43,8 +43,8 @@ public final class RemainingCopiesContinue implements Property {
             } else if (event instanceof Event.Installed installed) {
                 View next = installed.view();
                 View last = views.remove(event.at());
-                if (last != null && last.line() != next.line() && lines.add(next.line())) {
-                    View first = viewAlone(events.subList(i, events.size()), next.line())
+                if (last != null && last.timeline() != next.timeline() && timelines.add(next.timeline())) {
+                    View first = viewAlone(events.subList(i, events.size()), next.timeline())
                             .orElse(next);
                     boolean isLost = delivered >= first.index();
                     Optional<String> wrong =
@@ -63,11 +63,11 @@ public final class RemainingCopiesContinue implements Property {
      * The view in which a member continues alone. The member first installs the views that it held undelivered. It does
      * that in the same step, so no event of another process comes in between.
      */
-    private static Optional<View> viewAlone(List<Event> step, long line) {
+    private static Optional<View> viewAlone(List<Event> step, long timeline) {
         return step.stream()
                 .takeWhile(event -> event.at().equals(step.get(0).at()))
                 .flatMap(event -> event instanceof Event.Installed i ? Stream.of(i.view()) : Stream.empty())
-                .filter(view -> view.line() == line && view.size() == 1)
+                .filter(view -> view.timeline() == timeline && view.size() == 1)
                 .findFirst();
     }
 
@@ -80,7 +80,7 @@ public final class RemainingCopiesContinue implements Property {
 
     private static Optional<String> wrong(View last, Map<MemberId, View> others, Set<MemberId> ended, boolean isLost) {
         View latest = others.values().stream()
-                .filter(view -> view.line() == last.line())
+                .filter(view -> view.timeline() == last.timeline())
                 .max(Comparator.comparingLong(View::number))
                 .orElse(last);
         long alive = latest.members().stream()
@@ -95,6 +95,6 @@ public final class RemainingCopiesContinue implements Property {
     }
 
     private static boolean isAhead(View view, View last, View first) {
-        return view.line() == last.line() && view.number() >= first.number();
+        return view.timeline() == last.timeline() && view.number() >= first.number();
     }
 }

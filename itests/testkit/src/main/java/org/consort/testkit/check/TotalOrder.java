@@ -10,7 +10,7 @@ import org.consort.testkit.check.ViewSegment.ViewId;
 /**
  * Checks that all processes have the same submission or view at each log index.
  *
- * <p>If lines may diverge, only processes that moved between the same two views are compared.
+ * <p>If timelines may diverge, only processes that moved between the same two views are compared.
  */
 public final class TotalOrder implements Property {
 

@@ -17,11 +17,11 @@ public record ViewSegment(
         MemberId at, Optional<View> view, List<Event.Delivered> deliveries, Optional<View> next, boolean ended) {
 
     /** Identifies a view among all views of a run. */
-    public record ViewId(long line, long number) {
+    public record ViewId(long timeline, long number) {
 
         /** Returns the ID of a view. */
         public static ViewId of(View view) {
-            return new ViewId(view.line(), view.number());
+            return new ViewId(view.timeline(), view.number());
         }
     }
 

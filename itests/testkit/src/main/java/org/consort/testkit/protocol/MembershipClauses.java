@@ -263,7 +263,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void the_last_survivors_go_on_in_lines_of_their_own() {
+    protected void the_last_survivors_go_on_in_timelines_of_their_own() {
         if (!policies().contains(View.Policy.LAST_SURVIVOR)) {
             refuses(View.Policy.LAST_SURVIVOR);
             return;
@@ -279,8 +279,8 @@ abstract class MembershipClauses extends MachineClauses {
         run(sim, 1_200);
         assertEquals(1, sim.view("a").orElseThrow().size());
         assertEquals(3, sim.view("b").orElseThrow().size());
-        assertTrue(sim.view("a").orElseThrow().line()
-                != sim.view("b").orElseThrow().line());
+        assertTrue(sim.view("a").orElseThrow().timeline()
+                != sim.view("b").orElseThrow().timeline());
         pass(sim);
     }
 
@@ -296,7 +296,7 @@ abstract class MembershipClauses extends MachineClauses {
         assertEquals(
                 isSplitByFalseEvidence(),
                 violation.isPresent(),
-                () -> "a checker reports that the group split into two lines: " + violation);
+                () -> "a checker reports that the group split into two timelines: " + violation);
     }
 
     /**
@@ -313,8 +313,8 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     /**
-     * The false evidence that makes two lines of a group of {@code falseEvidenceGroupSize} whose oldest member is cut
-     * off.
+     * The false evidence that makes two timelines of a group of {@code falseEvidenceGroupSize} whose oldest member is
+     * cut off.
      */
     protected List<Fault.FalseEvidence> falseEvidence() {
         return List.of(new Fault.FalseEvidence("a", "b"), new Fault.FalseEvidence("a", "c"));
@@ -323,7 +323,7 @@ abstract class MembershipClauses extends MachineClauses {
     private void refuses(View.Policy policy) {
         View fine = LoneMachine.view(3);
         View view = new View(
-                fine.line(), fine.number(), fine.index(), policy, List.of(), fine.nextOrdinal(), fine.members());
+                fine.timeline(), fine.number(), fine.index(), policy, List.of(), fine.nextOrdinal(), fine.members());
         String why = "";
         try {
             factory().validate(new Settings("protocol", Map.of()), view);

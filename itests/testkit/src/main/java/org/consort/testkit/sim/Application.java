@@ -37,7 +37,7 @@ public interface Application {
     }
 
     /** All nodes are in the group. The times of the schedule count from now. */
-    default void founded(VirtualClock clock) {}
+    default void bootstrapped(VirtualClock clock) {}
 
     /** The disk of a node that does not run was replaced. */
     default void lostFiles(String node) {}

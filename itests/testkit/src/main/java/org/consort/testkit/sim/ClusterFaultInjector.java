@@ -333,7 +333,7 @@ final class ClusterFaultInjector {
         if (newer.isEmpty() || older.isEmpty() || newer.get().contains(other.self())) {
             return false;
         }
-        return newer.get().line() == older.get().line()
+        return newer.get().timeline() == older.get().timeline()
                 ? newer.get().number() > older.get().number()
                 : older.get().contains(node.self());
     }

@@ -35,7 +35,7 @@ import org.consort.testkit.check.Property;
  */
 public final class ClusterSim {
 
-    private static final long FOUNDING_NANOS = 20_000 * VirtualClock.MILLI;
+    private static final long BOOTSTRAP_NANOS = 20_000 * VirtualClock.MILLI;
     private static final long SETTLE_NANOS = 60_000 * VirtualClock.MILLI;
     private static final long GRACE_NANOS = 400 * VirtualClock.MILLI;
     private static final long DISCOVERY_NANOS = 1_000 * VirtualClock.MILLI;
@@ -59,7 +59,7 @@ public final class ClusterSim {
     /**
      * The configuration of the nodes.
      *
-     * @param protocols the protocols of each node; the group is founded with the first
+     * @param protocols the protocols of each node; the group is bootstrapped with the first
      * @param settings the group's settings, in addition to those of the schedule
      * @param survival the failures that the protocol must survive, if the views alone don't determine them
      * @param durable true if the group keeps its log on disk
@@ -158,7 +158,7 @@ public final class ClusterSim {
     private final Quiescence quiescence;
     private final LogConflicts conflicts = new LogConflicts(this);
     private Optional<String> failure = Optional.empty();
-    private long founders;
+    private long bootstrapNodes;
     private boolean lost;
 
     private ClusterSim(Plan plan, Schedule schedule, Trace trace, Application application) {
@@ -214,12 +214,13 @@ public final class ClusterSim {
             String name = RandomSchedules.name(i);
             context.clock.after(context.random.between(0, 20) * VirtualClock.MILLI, () -> start(name));
         }
-        boolean founded = until(FOUNDING_NANOS, () -> nodes.size() == schedule.members() && quiescence.isQuiescent());
-        if (!founded) {
-            fail("the group was not founded: " + quiescence.describe());
+        boolean bootstrapped =
+                until(BOOTSTRAP_NANOS, () -> nodes.size() == schedule.members() && quiescence.isQuiescent());
+        if (!bootstrapped) {
+            fail("the group was not bootstrapped: " + quiescence.describe());
             return result();
         }
-        application.founded(context.clock);
+        application.bootstrapped(context.clock);
         long begin = context.clock.nowNanos();
         long end = begin + schedule.load().millis() * VirtualClock.MILLI;
         nodes.values().forEach(node -> {
@@ -402,7 +403,7 @@ public final class ClusterSim {
         }
     }
 
-    /** Names of nodes whose log directories were moved away: they never found a group again. */
+    /** Names of nodes whose log directories were moved away: they never bootstrap a group again. */
     Set<String> wiped() {
         return wiped;
     }
@@ -469,8 +470,8 @@ public final class ClusterSim {
         if (!(event instanceof Event.Ended) && ended.contains(event.at())) {
             return;
         }
-        if (event instanceof Event.Began began && began.view().number() == 1 && ++founders > 1) {
-            foundedAgain(event.at());
+        if (event instanceof Event.Began began && began.view().number() == 1 && ++bootstrapNodes > 1) {
+            bootstrappedAgain(event.at());
         }
         if (lost) {
             return;
@@ -491,13 +492,13 @@ public final class ClusterSim {
         }
     }
 
-    private void foundedAgain(MemberId founder) {
+    private void bootstrappedAgain(MemberId bootstrapNode) {
         long looked = context.clock.nowNanos() - DISCOVERY_NANOS;
         boolean isPromised = plan.durable() && LivenessCheck.isPromised(history);
         if (isPromised
                 || !AcknowledgedSurvives.permitsLoss(history)
-                || alive().stream().anyMatch(n -> n.hasReachableState(founder, looked))) {
-            fail("the group was founded twice, the second time by " + founder);
+                || alive().stream().anyMatch(n -> n.hasReachableState(bootstrapNode, looked))) {
+            fail("the group was bootstrapped twice, the second time by " + bootstrapNode);
         }
         lost = true;
     }

@@ -68,7 +68,7 @@ final class LivenessCheck {
      * All members of a view left or died, the last of them left as the last member, and with them the group ended. No
      * member that was excluded from it can bring it back; but only in a run with faults that exclude members. The same
      * holds when no member is left at all, since the last ones gave up for lack of a module, and the one node that may
-     * found the group again was told to leave.
+     * bootstrap the group again was told to leave.
      */
     boolean isDissolved(List<SimNode> alive) {
         boolean abandoned = schedule.faults().stream().anyMatch(timed -> timed.fault() instanceof Fault.Replace)
@@ -94,8 +94,8 @@ final class LivenessCheck {
     }
 
     /**
-     * Whether any submission was acknowledged that survives the death of its sender. A group may be founded again if
-     * all who knew its log have died or been excluded, or if their ports were closed when the first seed looked for
+     * Whether any submission was acknowledged that survives the death of its sender. A group may be bootstrapped again
+     * if all who knew its log have died or been excluded, or if their ports were closed when the first seed looked for
      * them, since their transports were being updated; if logs are on disk, only as long as this is false.
      */
     static boolean isPromised(History history) {

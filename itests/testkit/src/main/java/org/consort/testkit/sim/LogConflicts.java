@@ -19,8 +19,8 @@ final class LogConflicts {
 
     private final ClusterSim sim;
 
-    /** The lines in which each node has been. */
-    private final Map<String, Set<Long>> lines = new HashMap<>();
+    /** The timelines in which each node has been. */
+    private final Map<String, Set<Long>> timelines = new HashMap<>();
 
     private long dueNanos = Long.MAX_VALUE;
 
@@ -29,9 +29,10 @@ final class LogConflicts {
     }
 
     void entered(MemberId member, View view) {
-        boolean isJoined = lines.values().stream().anyMatch(known -> known.contains(view.line()));
-        boolean isNew =
-                lines.computeIfAbsent(member.name(), name -> new HashSet<>()).add(view.line());
+        boolean isJoined = timelines.values().stream().anyMatch(known -> known.contains(view.timeline()));
+        boolean isNew = timelines
+                .computeIfAbsent(member.name(), name -> new HashSet<>())
+                .add(view.timeline());
         if (isNew
                 && isJoined
                 && sim.plan().durable()
@@ -73,7 +74,7 @@ final class LogConflicts {
         }
         Optional<SimNode> kept = sim.alive().stream()
                 .filter(SimNode::isActive)
-                .max(Comparator.comparingLong(node -> node.group().view().line()));
+                .max(Comparator.comparingLong(node -> node.group().view().timeline()));
         for (SimNode node : sim.alive()) {
             if (kept.isPresent()
                     && node.group().status().has(Group.Condition.Kind.OTHER_GROUP)
@@ -93,7 +94,7 @@ final class LogConflicts {
 
     private static String groupId(SimNode node) {
         return node.isActive()
-                ? Long.toHexString(node.group().view().line())
+                ? Long.toHexString(node.group().view().timeline())
                 : node.group().statistics().getOrDefault("storage.group.id", "");
     }
 }

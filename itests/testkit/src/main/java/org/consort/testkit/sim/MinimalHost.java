@@ -386,7 +386,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
 
     /** Whether this member, which is dead, has taken part in no decision without another one, which is in this view. */
     boolean diedInContact(MemberId other, View present) {
-        boolean behind = view.filter(last -> last.line() == present.line() && last.number() <= present.number())
+        boolean behind = view.filter(last -> last.timeline() == present.timeline() && last.number() <= present.number())
                 .isPresent();
         return view.isEmpty() || behind && !leftOut.contains(other);
     }

@@ -98,12 +98,12 @@ public final class ProtocolSim {
         return sim.result();
     }
 
-    /** Founds the group with all its members and plans the faults. */
+    /** Bootstraps the group with all its members and plans the faults. */
     public void start() {
         if (isRealTime()) {
             clock.followRealTime();
         }
-        processes.found();
+        processes.bootstrap();
         schedule.faults().forEach(t -> clock.at(t.atMillis() * VirtualClock.MILLI, () -> inject(t.fault())));
     }
 

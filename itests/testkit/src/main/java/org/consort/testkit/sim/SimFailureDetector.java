@@ -126,6 +126,6 @@ final class SimFailureDetector {
             return false;
         }
         boolean later = other.number() > own.number();
-        return later || other.number() == own.number() && Long.compareUnsigned(other.line(), own.line()) < 0;
+        return later || other.number() == own.number() && Long.compareUnsigned(other.timeline(), own.timeline()) < 0;
     }
 }

@@ -24,7 +24,7 @@ final class SimGroupSettings {
                 .with("suspicion.timeout.ms", "250")
                 .with("heartbeat.ms", "40")
                 .with("join.retry.ms", "40")
-                .with("found.delay.ms", "0")
+                .with("bootstrap.delay.ms", "0")
                 .with("damping.ms", "50")
                 .with("replace.limit.ms", "2000");
         if (schedule.policy() == View.Policy.STATIC) {

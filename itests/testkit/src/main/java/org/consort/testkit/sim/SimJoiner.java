@@ -10,7 +10,7 @@ import org.consort.View;
 final class SimJoiner {
 
     /** How long a sponsor waits for a joiner that has lost the link to a member. */
-    private static final long LEASE_NANOS = 1_000 * VirtualClock.MILLI;
+    private static final long SILENCE_LIMIT_NANOS = 1_000 * VirtualClock.MILLI;
 
     private final ProtocolSim sim;
     private final MinimalHost host;
@@ -44,7 +44,7 @@ final class SimJoiner {
                 return;
             }
         }
-        boolean isLate = host.now() - askedNanos > LEASE_NANOS;
+        boolean isLate = host.now() - askedNanos > SILENCE_LIMIT_NANOS;
         if (sponsor.filter(asked -> isLate || asked.ended().isPresent()).isPresent()) {
             giveUp();
             return;

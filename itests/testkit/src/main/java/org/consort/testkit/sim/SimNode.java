@@ -56,17 +56,17 @@ final class SimNode {
         GroupSettings settings = sim.application().settings(name, sim.plan().group(sim.schedule(), name));
         ModelFactory[] own = Stream.concat(Stream.of(modules.recorder()), sim.application().models(name).stream())
                 .toArray(ModelFactory[]::new);
-        this.group = node.join(sim.wiped().contains(name) ? settings.with("found", "never") : settings, own);
+        this.group = node.join(sim.wiped().contains(name) ? settings.with("bootstrap", "never") : settings, own);
         modules.serve(group);
         this.known = group.self();
     }
 
     /**
-     * Whether this node has the group's state and could be reached since then, so that no other node should found the
-     * group.
+     * Whether this node has the group's state and could be reached since then, so that no other node should bootstrap
+     * the group.
      */
-    boolean hasReachableState(MemberId founder, long sinceNanos) {
-        return !group.self().equals(founder)
+    boolean hasReachableState(MemberId bootstrapNode, long sinceNanos) {
+        return !group.self().equals(bootstrapNode)
                 && process.hasListenedSince(sinceNanos)
                 && (isActive() || group.state() == Group.State.BLOCKED);
     }

@@ -30,16 +30,16 @@ final class SimProcesses {
         this.sim = sim;
     }
 
-    void found() {
-        List<MinimalHost> founders = new ArrayList<>();
+    void bootstrap() {
+        List<MinimalHost> bootstrapNodes = new ArrayList<>();
         for (int i = 0; i < sim.schedule().members(); i++) {
-            founders.add(start(RandomSchedules.name(i)));
+            bootstrapNodes.add(start(RandomSchedules.name(i)));
         }
         View first = ProtocolSim.firstView(
-                sim.schedule(), founders.stream().map(MinimalHost::id).toList());
+                sim.schedule(), bootstrapNodes.stream().map(MinimalHost::id).toList());
         Map<Integer, MemberId> ordinals = new HashMap<>();
         first.members().forEach(m -> ordinals.put(m.ordinal(), m.id()));
-        founders.forEach(
+        bootstrapNodes.forEach(
                 host -> host.simThread().post(() -> host.begin(new MinimalHost.Adopted(first, 1, 1, ordinals))));
     }
 

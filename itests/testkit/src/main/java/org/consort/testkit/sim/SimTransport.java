@@ -11,7 +11,7 @@ import org.consort.spi.transport.Transport;
  */
 final class SimTransport implements Transport {
 
-    /** The transport on which groups are founded. */
+    /** The transport on which groups are bootstrapped. */
     static final String TYPE = "sim";
 
     /** The extra transport that claims to have TLS. */

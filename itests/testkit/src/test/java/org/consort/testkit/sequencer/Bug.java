@@ -67,7 +67,7 @@ public enum Bug {
             return next;
         }
         return new View(
-                next.line(),
+                next.timeline(),
                 next.number() + 1,
                 next.index(),
                 next.policy(),

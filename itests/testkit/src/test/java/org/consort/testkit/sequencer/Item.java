@@ -131,7 +131,7 @@ record Item(int origin, long number, Delivery level, int entries, byte[] bytes) 
     }
 
     private static void write(Frame frame, View view) {
-        frame.putLong(view.line())
+        frame.putLong(view.timeline())
                 .putLong(view.number())
                 .putLong(view.index())
                 .putByte(view.policy().ordinal());
@@ -142,7 +142,7 @@ record Item(int origin, long number, Delivery level, int entries, byte[] bytes) 
     }
 
     private static View readView(ByteBuffer in) {
-        long line = in.getLong();
+        long timeline = in.getLong();
         long number = in.getLong();
         long index = in.getLong();
         View.Policy policy = View.Policy.values()[in.get()];
@@ -155,6 +155,6 @@ record Item(int origin, long number, Delivery level, int entries, byte[] bytes) 
         for (int left = in.getInt(); left > 0; left--) {
             members.add(readMember(in));
         }
-        return new View(line, number, index, policy, quorumOf, nextOrdinal, members);
+        return new View(timeline, number, index, policy, quorumOf, nextOrdinal, members);
     }
 }

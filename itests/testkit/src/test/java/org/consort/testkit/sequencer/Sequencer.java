@@ -104,13 +104,13 @@ final class Sequencer implements Protocol {
         ByteBuffer in = slab.slice(offset, length).order(ByteOrder.LITTLE_ENDIAN);
         try {
             MessageKind kind = MessageKind.of(in.get());
-            long line = in.getLong();
+            long timeline = in.getLong();
             long number = in.getLong();
-            boolean current = line == view().line() && number == view().number();
+            boolean current = timeline == view().timeline() && number == view().number();
             if (current && view().contains(from)) {
                 take(from, kind, in, now);
             } else if (!current) {
-                change.otherView(from, line, number, kind);
+                change.otherView(from, timeline, number, kind);
             }
         } catch (BufferUnderflowException e) {
             throw new MalformedException("too short");
@@ -312,12 +312,12 @@ final class Sequencer implements Protocol {
     private Frame open = new Frame();
 
     Frame send(MemberId to, MessageKind kind) {
-        return send(to, kind, view().line(), view().number());
+        return send(to, kind, view().timeline(), view().number());
     }
 
-    Frame send(MemberId to, MessageKind kind, long line, long number) {
+    Frame send(MemberId to, MessageKind kind, long timeline, long number) {
         receiver = Optional.of(to);
-        open = context.newFrame().putByte(kind.ordinal()).putLong(line).putLong(number);
+        open = context.newFrame().putByte(kind.ordinal()).putLong(timeline).putLong(number);
         return open;
     }
 

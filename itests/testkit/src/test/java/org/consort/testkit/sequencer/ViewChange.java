@@ -33,7 +33,7 @@ final class ViewChange {
 
     private final Map<MemberId, Member> joiners = new LinkedHashMap<>();
     private final Set<MemberId> leavers = new HashSet<>();
-    /** What followed the view with this line and number. */
+    /** What followed the view with this timeline and number. */
     private final Map<List<Long>, Proposal> past = new HashMap<>();
 
     private boolean frozen;
@@ -122,14 +122,14 @@ final class ViewChange {
     }
 
     /** A frame of another view: its sender may have missed something, or this member has. */
-    void otherView(MemberId from, long line, long number, MessageKind kind) {
+    void otherView(MemberId from, long timeline, long number, MessageKind kind) {
         if (kind == MessageKind.EXCLUDED && number > view().number()) {
             machine.stop().forEach(block -> block.slab().release());
             machine.context.excluded("told so by " + from);
         } else if (number < view().number() && kind != MessageKind.EXCLUDED) {
-            Proposal next = past.get(List.of(line, number));
+            Proposal next = past.get(List.of(timeline, number));
             if (next != null && next.view().contains(from)) {
-                Item.write(machine.send(from, MessageKind.INSTALL, line, number), Optional.of(next));
+                Item.write(machine.send(from, MessageKind.INSTALL, timeline, number), Optional.of(next));
                 machine.flush();
             } else if (!view().contains(from)) {
                 machine.send(from, MessageKind.EXCLUDED);
@@ -336,9 +336,9 @@ final class ViewChange {
         View old = view();
         List<Member> members = nextMembers();
         boolean branch = old.policy() == View.Policy.LAST_SURVIVOR && asked.size() < old.size();
-        long line = branch ? old.line() * 31 + mine.hashCode() + machine.self.hashCode() : old.line();
+        long timeline = branch ? old.timeline() * 31 + mine.hashCode() + machine.self.hashCode() : old.timeline();
         View next = new View(
-                line,
+                timeline,
                 old.number() + 1,
                 machine.indexAfter(base, items),
                 old.policy(),
@@ -421,7 +421,7 @@ final class ViewChange {
     }
 
     private void decide(Proposal next, long now) {
-        past.put(List.of(view().line(), view().number()), next);
+        past.put(List.of(view().timeline(), view().number()), next);
         machine.install(next, now);
     }
 

@@ -27,10 +27,10 @@ final class CommonWork implements DutyCycle.Work {
     }
 
     private void route(FrameDispatcher.Routes routes) {
-        long leaseNanos = 3 * context.settings().timing().suspicionNanos();
+        long silenceLimitNanos = 3 * context.settings().timing().suspicionNanos();
         routes.fromAnyNode(
                 FrameKind.APPROACH,
-                f -> parts.peers.lease(f.from(), f.path(), f.body().getText(), f.nowNanos() + leaseNanos));
+                f -> parts.peers.keepUntil(f.from(), f.path(), f.body().getText(), f.nowNanos() + silenceLimitNanos));
         routes.fromAnyNode(
                 FrameKind.JOIN_REQUEST,
                 f -> parts.sponsor.onJoinRequest(f.from(), f.path(), JoinRequest.read(f.body()), f.nowNanos()));

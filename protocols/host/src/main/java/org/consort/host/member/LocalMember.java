@@ -236,7 +236,7 @@ public final class LocalMember {
         parts.state
                 .findView()
                 .filter(view -> parts.state.isDurable())
-                .ifPresent(view -> into.put("storage.group.id", Long.toHexString(view.line())));
+                .ifPresent(view -> into.put("storage.group.id", Long.toHexString(view.timeline())));
         parts.statistics.describe(into);
     }
 }

@@ -72,7 +72,7 @@ final class StatusReporter implements MembershipListener {
                         state.epoch(),
                         state.protocol().statistics());
         hasJoined = true;
-        // Only the founder of a durable group uses the names in its policy.
+        // Only the bootstrap node of a durable group uses the names in its policy.
         String policyWarning =
                 state.isDurable() && view.policy() == context.settings().policy()
                         ? ""
@@ -143,7 +143,7 @@ final class StatusReporter implements MembershipListener {
             return "The log of " + String.join(", ", present)
                     + " is not on disk yet. Wait before you stop another node, and check that disk if this lasts";
         }
-        return voters.stage() == VoterSet.Stage.GROWING && View.forces(view.line()) > 0
+        return voters.stage() == VoterSet.Stage.GROWING && View.forces(view.timeline()) > 0
                 ? "Start the missing nodes, but move any logs from before the force away"
                 : "Start the missing nodes, or replace them with 'consort voters'";
     }
@@ -197,8 +197,8 @@ final class StatusReporter implements MembershipListener {
         if (!stalled.isEmpty()) {
             blocked = stalled + (trouble.isEmpty() ? advice.get() : ". " + trouble);
         } else if (!stopped.isEmpty()) {
-            boolean isFounding = state.voters().stage() == VoterSet.Stage.FOUNDING;
-            String cause = isFounding ? "writes wait until all of static.members have a vote" : stopped;
+            boolean isBootstrapping = state.voters().stage() == VoterSet.Stage.BOOTSTRAPPING;
+            String cause = isBootstrapping ? "writes wait until all of static.members have a vote" : stopped;
             // The cause may end with the advice to force the group.
             blocked = trouble.isEmpty()
                     ? (voterMissing.isRaised() ? voterMissing.message() + "; " : "") + cause

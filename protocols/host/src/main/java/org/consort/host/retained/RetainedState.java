@@ -49,7 +49,7 @@ public final class RetainedState {
     private final GroupContext groupContext;
     private final Consumer<LocalSnapshot> rescue;
     private volatile long index;
-    private volatile long line;
+    private volatile long timeline;
 
     /** What the protocol held after {@link #index}. A member that has died may have acknowledged it. */
     private UndeliveredTail tail = UndeliveredTail.NONE;
@@ -106,7 +106,7 @@ public final class RetainedState {
     public StateCopy describe() {
         return index == 0
                 ? StateCopy.NONE
-                : new StateCopy(Kind.RETAINED, false, line, epoch, rank, tail.progress(), Optional.empty());
+                : new StateCopy(Kind.RETAINED, false, timeline, epoch, rank, tail.progress(), Optional.empty());
     }
 
     /**
@@ -126,7 +126,8 @@ public final class RetainedState {
      */
     public void dropTail(Collection<StateCopy> otherCopies) {
         boolean isBehind = otherCopies.stream()
-                .anyMatch(other -> other.line() == line && other.epoch() == epoch && other.appliedIndex() > index);
+                .anyMatch(other ->
+                        other.timeline() == timeline && other.epoch() == epoch && other.appliedIndex() > index);
         tail = isBehind ? UndeliveredTail.NONE : new UndeliveredTail(tail.progress(), List.of());
     }
 
@@ -136,8 +137,8 @@ public final class RetainedState {
     }
 
     /**
-     * Names of the nodes that may have the group's state. Each has to confirm that it has none before this node founds
-     * the group or continues alone.
+     * Names of the nodes that may have the group's state. Each has to confirm that it has none before this node
+     * bootstraps the group or continues alone.
      */
     public Set<String> mayHaveState() {
         Set<String> names = new TreeSet<>(groupContext.notes().others());
@@ -148,12 +149,12 @@ public final class RetainedState {
     /**
      * Retains the state of a member that is about to end.
      *
-     * @param nextLine of the group that the node joins next, if all goes well. If that is another one than now, the
+     * @param nextTimeline of the group that the node joins next, if all goes well. If that is another one than now, the
      *     copy is {@linkplain #save saved} when the member yields
      */
-    public void retain(GroupState of, long nextLine) {
+    public void retain(GroupState of, long nextTimeline) {
         if (of.findView().isPresent() && !of.isDurable()) {
-            remember(of, nextLine);
+            remember(of, nextTimeline);
             take(of, false);
         }
     }
@@ -171,7 +172,7 @@ public final class RetainedState {
         }
         try {
             if (!of.isOnDisk() || hasProtocolFailed) {
-                remember(of, of.view().line());
+                remember(of, of.view().timeline());
                 take(of, of.isDurable());
                 requireFullTransfer();
             } else if (!of.isEpochEnding() && of.missingModel().isEmpty()) {
@@ -183,9 +184,11 @@ public final class RetainedState {
         }
     }
 
-    private void remember(GroupState of, long nextLine) {
+    private void remember(GroupState of, long nextTimeline) {
         // A join that has brought nothing new leaves the tail valid.
-        if (index != of.lastIndex() || epoch != of.epoch() || line != of.view().line()) {
+        if (index != of.lastIndex()
+                || epoch != of.epoch()
+                || timeline != of.view().timeline()) {
             tail = of.undeliveredTail();
             rank = of.lastIndex();
         }
@@ -193,10 +196,10 @@ public final class RetainedState {
         index = of.lastIndex();
         epoch = of.epoch();
         protocol = of.namedStack().protocol();
-        line = of.view().line();
+        timeline = of.view().timeline();
         number = of.view().number();
         digest = of.lineage().digestAt(number);
-        next = nextLine;
+        next = nextTimeline;
         isEmpty = of.lineage().entries() == 0;
         others = Set.copyOf(of.otherNames());
     }
@@ -244,19 +247,19 @@ public final class RetainedState {
     /**
      * This node has a log, which takes precedence over a spare copy.
      *
-     * @param line the log's group ID
+     * @param timeline the log's group ID
      * @param epoch the last epoch in the log
      * @param lastIndex the last entry before the log's records of that epoch
      * @return whether there is a copy of the same or a later state in that epoch
      */
-    public boolean logFound(long line, long epoch, long lastIndex) {
+    public boolean logFound(long timeline, long epoch, long lastIndex) {
         if (isSpare) {
             index = 0;
             others = Set.of();
         }
         LocalSnapshot own = copy;
         return own != null
-                && own.head().view().line() == line
+                && own.head().view().timeline() == timeline
                 && own.head().epoch() == epoch
                 && own.head().lastIndex() >= lastIndex;
     }
@@ -290,7 +293,7 @@ public final class RetainedState {
         boolean wasResumed = isResumed;
         if (wasResumed && old != null && (isTrusted || old.isConsumed())) {
             if (index != 0) {
-                remember(of, of.view().line());
+                remember(of, of.view().timeline());
             }
             take(of, false);
         }
@@ -408,7 +411,7 @@ public final class RetainedState {
         index = head.lastIndex();
         epoch = head.epoch();
         protocol = head.stack().protocol();
-        line = head.view().line();
+        timeline = head.view().timeline();
         number = head.view().number();
         copy = kept;
         wasSuspended = true;
@@ -482,7 +485,7 @@ public final class RetainedState {
 
     /** Saves this state to a file if the state that replaces it may lack some of its entries. */
     private void saveUnlessIn(View now, long newIndex, Lineage lineage) {
-        if (index != 0 && !isResumed && (next == line ? !hasAll(now, newIndex, lineage) : now.line() != next)) {
+        if (index != 0 && !isResumed && (next == timeline ? !hasAll(now, newIndex, lineage) : now.timeline() != next)) {
             save();
         }
     }
@@ -491,8 +494,8 @@ public final class RetainedState {
         long other = lineage.digestAt(number);
         // An operator may have forced nodes with fewer entries to continue, and they may have more by now.
         return newIndex >= index
-                && View.forces(now.line()) == View.forces(line)
-                && (other == digest || other == Lineage.UNKNOWN && now.line() == line);
+                && View.forces(now.timeline()) == View.forces(timeline)
+                && (other == digest || other == Lineage.UNKNOWN && now.timeline() == timeline);
     }
 
     /** Writes the copy to a rescue file, once. */

@@ -97,7 +97,7 @@ abstract class EmbeddedFelix {
     static Group join(String name) throws Exception {
         Group joined = node.join(GroupSettings.named(name)
                 .protocol("quorum")
-                .with("found.delay.ms", "0")
+                .with("bootstrap.delay.ms", "0")
                 .with("features.unprotected", "true"));
         joined.joined().get(60, TimeUnit.SECONDS);
         return joined;

@@ -20,8 +20,8 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Registration;
+import org.consort.objects.Grant;
 import org.consort.objects.LeaderElection;
-import org.consort.objects.Lease;
 import org.consort.spi.ThreadRole;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -280,10 +280,10 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
 
         void setTask(Object bean, Method method) {
             Class<?> type = AopUtils.getTargetClass(bean);
-            boolean takesLease = List.of(method.getParameterTypes()).equals(List.of(Lease.class));
-            if (method.getReturnType() != void.class || method.getParameterCount() > 0 && !takesLease) {
+            boolean takesGrant = List.of(method.getParameterTypes()).equals(List.of(Grant.class));
+            if (method.getReturnType() != void.class || method.getParameterCount() > 0 && !takesGrant) {
                 throw new IllegalStateException(
-                        "@Leader " + method + " must return void, and have no parameter or a Lease");
+                        "@Leader " + method + " must return void, and have no parameter or a Grant");
             } else if (AnnotatedElementUtils.hasAnnotation(method, Async.class)
                     || AnnotatedElementUtils.hasAnnotation(type, Async.class)
                     || AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
@@ -301,13 +301,13 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
             }
             Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
             ReflectionUtils.makeAccessible(invocable);
-            task = lease ->
-                    ReflectionUtils.invokeMethod(invocable, bean, takesLease ? new Object[] {lease} : new Object[0]);
+            task = grant ->
+                    ReflectionUtils.invokeMethod(invocable, bean, takesGrant ? new Object[] {grant} : new Object[0]);
         }
 
         void start() {
             CompletableFuture<Void> withdrawn = new CompletableFuture<>();
-            Registration running = election.run(lease -> lead(lease, withdrawn));
+            Registration running = election.run(grant -> lead(grant, withdrawn));
             Registration watching = election.listen(leader -> {
                 leader.ifPresent(known -> warnedNanos.clear());
                 changed();
@@ -320,35 +320,35 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         }
 
         /** Leadership is not released before this returns. */
-        private void lead(Lease lease, CompletableFuture<Void> withdrawn) throws Exception {
-            Term current = new Term(lease);
+        private void lead(Grant grant, CompletableFuture<Void> withdrawn) throws Exception {
+            Term current = new Term(grant);
             // The application may swallow the interrupt that ends the term.
             CompletableFuture<Void> lost = new CompletableFuture<>();
-            lease.onLost(why -> {
+            grant.onLost(why -> {
                 current.interruptCalls();
                 lost.complete(null);
             });
             try {
-                announce(true, lease);
+                announce(true, grant);
                 term = current;
                 changed();
-                if (task != null && lease.isValid() && !withdrawn.isDone()) {
-                    task.run(lease);
+                if (task != null && grant.isValid() && !withdrawn.isDone()) {
+                    task.run(grant);
                 }
                 CompletableFuture.anyOf(withdrawn, lost).get();
             } finally {
                 current.close();
                 // The interrupt that ends the term may still be on its way, and must not hit a listener that cleans up.
-                CompletableFuture.runAsync(() -> announce(false, lease), threads)
+                CompletableFuture.runAsync(() -> announce(false, grant), threads)
                         .join();
             }
         }
 
-        private void announce(boolean isLeader, Lease lease) {
+        private void announce(boolean isLeader, Grant grant) {
             LOG.info("This instance {} the election '{}'", isLeader ? "leads" : "no longer leads", name);
             isAnnouncing.set(true);
             try {
-                context.publishEvent(new LeadershipEvent(name, isLeader, lease));
+                context.publishEvent(new LeadershipEvent(name, isLeader, grant));
             } finally {
                 isAnnouncing.remove();
             }

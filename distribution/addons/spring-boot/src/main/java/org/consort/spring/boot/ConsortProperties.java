@@ -149,7 +149,7 @@ final class ConsortProperties {
             LOG.warn(
                     "CONSORT-B103 Consort runs one local member, which shares no locks, leaders or data with other instances. To form a group, {}",
                     values.local() == null ? "set consort.group.seeds" : "remove consort.local");
-            return defaults.with("found.delay.ms", "0");
+            return defaults.with("bootstrap.delay.ms", "0");
         }
         String protocol = group.getOrDefault("protocol", defaults.protocol());
         Map<String, String> settings = new TreeMap<>(group);

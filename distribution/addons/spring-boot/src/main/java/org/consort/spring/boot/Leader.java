@@ -5,11 +5,11 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.consort.objects.Lease;
+import org.consort.objects.Grant;
 
 /**
  * Runs a method of a bean each time that this instance becomes the leader of an election. An election has at most one
- * such method. It returns {@code void}, and has no parameter or a {@link Lease}.
+ * such method. It returns {@code void}, and has no parameter or a {@link Grant}.
  *
  * <p>The method has its own thread, which is interrupted when leadership is lost or the application stops. It must then
  * end. If it returns earlier, the instance remains leader. If it throws, the instance steps down, and enters the

@@ -1,6 +1,6 @@
 package org.consort.spring.boot;
 
-import org.consort.objects.Lease;
+import org.consort.objects.Grant;
 
 /**
  * This instance has begun or ceased to lead an election that a {@link Leader} or {@link IfLeader} annotation names.
@@ -8,6 +8,6 @@ import org.consort.objects.Lease;
  *
  * @param election the name in the annotation
  * @param isLeader true at the start of a term, and false at its end
- * @param lease of the term, for fencing
+ * @param grant of the term, for fencing
  */
-public record LeadershipEvent(String election, boolean isLeader, Lease lease) {}
+public record LeadershipEvent(String election, boolean isLeader, Grant grant) {}

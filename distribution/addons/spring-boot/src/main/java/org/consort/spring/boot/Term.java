@@ -6,12 +6,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.aopalliance.intercept.MethodInvocation;
-import org.consort.objects.Lease;
+import org.consort.objects.Grant;
 
 /** One period of leadership, and the calls of {@link IfLeader} methods that run in it. Thread-safe. */
 final class Term {
 
-    private final Lease lease;
+    private final Grant grant;
     private final Lock lock = new ReentrantLock();
     private final Condition returned = lock.newCondition();
     /** A thread is listed once for each nested call. */
@@ -19,8 +19,8 @@ final class Term {
 
     private boolean isClosed;
 
-    Term(Lease lease) {
-        this.lease = lease;
+    Term(Grant grant) {
+        this.grant = grant;
     }
 
     /** Proceeds with a call. Returns false if the term is over. */
@@ -54,7 +54,7 @@ final class Term {
         lock.lock();
         try {
             // A call that is allowed to finish needs its nested calls.
-            return lease.isValid() && (!isClosed || callers.contains(thread)) && callers.add(thread);
+            return grant.isValid() && (!isClosed || callers.contains(thread)) && callers.add(thread);
         } finally {
             lock.unlock();
         }

@@ -19,8 +19,8 @@ import org.consort.database.Database;
 import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
 import org.consort.junit.ConsortExtension;
+import org.consort.objects.Grant;
 import org.consort.objects.LeaderElection;
-import org.consort.objects.Lease;
 import org.consort.processes.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -63,7 +63,7 @@ class CandidatesTest {
         }
 
         @Leader("billing")
-        void lead(Lease lease) {
+        void lead(Grant grant) {
             EVENTS.add(name + " leads");
             awaitInterrupt();
             EVENTS.add(name + " ends");
@@ -320,7 +320,7 @@ class CandidatesTest {
         void wrong() {}
 
         @Leader("x")
-        void wrong(Lease lease) {}
+        void wrong(Grant grant) {}
     }
 
     static class Migration {

@@ -66,7 +66,7 @@ class ConsortAutoConfigurationTest {
     @Test
     void the_endpoint_changes_the_voters_of_a_durable_group(@TempDir Path data) throws Exception {
         var context = applications.start(MEMBER + "consort.data=" + data
-                + " consort.group.found=always consort.group.protocol=quorum consort.group.quorum.storage=durable");
+                + " consort.group.bootstrap=always consort.group.protocol=quorum consort.group.quorum.storage=durable");
         Group group = context.getBean(Group.class);
         Await.until(
                 "it votes",
@@ -99,7 +99,7 @@ class ConsortAutoConfigurationTest {
     @Test
     void a_durable_group_keeps_its_data_in_the_configured_directory(@TempDir Path data) {
         String durable = MEMBER.replace("seeds", "seeds[0]") + """
-                consort.group.found=always consort.group.found.delay.ms=0 consort.group.protocol=quorum \
+                consort.group.bootstrap=always consort.group.bootstrap.delay.ms=0 consort.group.protocol=quorum \
                 consort.group.quorum.storage=durable consort.data=""" + data;
         for (int start = 1; start <= 2; start++) {
             try (var context = applications.start(durable)) {

@@ -13,7 +13,7 @@ final class Help {
         create [--name NAME] [--port PORT] [--seeds ADDRESSES] [--secrets FILE] [--home DIR]
         Create a home for a container
         The name must be unique in the node's groups. HTTP uses PORT + 80.
-        Seeds are where to look for the group: 127.0.0.1:7801,127.0.0.1:7802. The first seed founds it.
+        Seeds are where to look for the group: 127.0.0.1:7801,127.0.0.1:7802. The first seed bootstraps it.
         FILE has NAME = SECRET lines. By default, all homes that you create share ~/.config/consort/secrets.
 
         start [--wait DURATION] [--home DIR]
@@ -44,7 +44,7 @@ final class Help {
         Save the state of a running group in a new file
 
         restore FILE [--group GROUP] [--to LOG-DIRECTORY] [--home DIR]
-        Put a backup into a stopped node without a log, which then founds the group from it
+        Put a backup into a stopped node without a log, which then bootstraps the group from it
 
         log verify|dump|export PATH [--until INDEX] [--to FILE] [--home DIR]
         Check or read a backup, or the directory data/log-GROUP of a stopped node

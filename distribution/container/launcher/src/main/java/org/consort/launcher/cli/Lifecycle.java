@@ -208,12 +208,12 @@ record Lifecycle(Path base, Path home) {
         System.out.println("archiving classes, so that containers start faster");
         Path draft = Path.of(archive + "." + ProcessHandle.current().pid());
         Path folder = Files.createTempDirectory("consort-prepare-");
-        Lifecycle founder = new Lifecycle(base, folder.resolve("founder"));
+        Lifecycle bootstrapNode = new Lifecycle(base, folder.resolve("first"));
         Lifecycle joiner = new Lifecycle(base, folder.resolve("joiner"));
         try {
-            Process first = founder.startTemporary(List.of(), List.of());
+            Process first = bootstrapNode.startTemporary(List.of(), List.of());
             Process second = joiner.startTemporary(
-                    founder.findInLog(0, ".*listening port=(\\d+).*", "seeds = 127.0.0.1:$1"),
+                    bootstrapNode.findInLog(0, ".*listening port=(\\d+).*", "seeds = 127.0.0.1:$1"),
                     List.of("-XX:ArchiveClassesAtExit=" + draft));
             first.destroyForcibly();
             ContainerProcess.await(

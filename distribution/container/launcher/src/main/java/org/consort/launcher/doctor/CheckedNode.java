@@ -58,7 +58,7 @@ record CheckedNode(
             return settings.getOrDefault("transport", "tcp");
         }
 
-        /** Whether the first seed founds the group. If seeds are looked up, their order means nothing. */
+        /** Whether the first seed bootstraps the group. If seeds are looked up, their order means nothing. */
         boolean hasFixedSeeds() {
             return !SeedSources.looksUp(configuredSeeds(settings));
         }
@@ -127,7 +127,8 @@ record CheckedNode(
     }
 
     /**
-     * Whether the node has a log of this group on disk. It then waits for other nodes with logs, and founds no group.
+     * Whether the node has a log of this group on disk. It then waits for other nodes with logs, and bootstraps no
+     * group.
      */
     boolean hasLog(Group group) {
         String[] files =

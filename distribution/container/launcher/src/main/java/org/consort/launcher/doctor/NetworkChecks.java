@@ -138,11 +138,11 @@ final class NetworkChecks {
                 && alone
                 && !first
                 && !node.hasLog(group)
-                && !"always".equals(group.settings().get("found"))) {
+                && !"always".equals(group.settings().get("bootstrap"))) {
             found.add(new Finding(
                     "no other node of group '" + group.name()
                             + "' is running, and this node would wait for one: only the node at the first seed, "
-                            + seeds.get(0) + ", founds the group",
+                            + seeds.get(0) + ", bootstraps the group",
                     "start that node first, or correct 'seeds' in etc/" + group.file()
                             + ".cfg if there is no such node"));
         }
@@ -168,7 +168,7 @@ final class NetworkChecks {
                     found.add(new Finding(
                             "no answer from the seed " + address + ": " + reply.why(),
                             "check for a network partition, a firewall, or a hung machine or process. The group may be running there,"
-                                    + " so a node that has not joined does not found a new one. If the machine is permanently gone,"
+                                    + " so a node that has not joined does not bootstrap a new one. If the machine is permanently gone,"
                                     + " remove it from 'seeds' on those nodes"));
                 case NO_ADDRESS ->
                     found.add(new Finding(

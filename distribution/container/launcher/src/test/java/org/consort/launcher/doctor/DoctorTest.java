@@ -141,7 +141,7 @@ class DoctorTest {
         String a = member("a", System.currentTimeMillis(), "main");
         node(freeAddress());
         String seeds = "seeds = tcp@dns:" + a.replace("127.0.0.1", "localhost") + ", file:" + home.resolve("none");
-        write("org.consort.group-main", "name = main", seeds, "found.quorum = 2");
+        write("org.consort.group-main", "name = main", seeds, "bootstrap.quorum = 2");
 
         assertFinds("none has no addresses: there is no such file");
         assertTrue(met.contains("a at " + a + " answers for group 'main'"), met::toString);
@@ -150,7 +150,7 @@ class DoctorTest {
     @Test
     void a_node_does_not_wait_for_the_first_of_the_seeds_that_are_looked_up() throws Exception {
         node(freeAddress());
-        write("org.consort.group-main", "name = main", "seeds = dns:" + freeAddress(), "found.quorum = 1");
+        write("org.consort.group-main", "name = main", "seeds = dns:" + freeAddress(), "bootstrap.quorum = 1");
 
         assertEquals("", findings());
     }
@@ -232,7 +232,7 @@ class DoctorTest {
     }
 
     @Test
-    void nobody_who_would_found_the_group() throws Exception {
+    void nobody_who_would_bootstrap_the_group() throws Exception {
         String first = freeAddress();
         String own = freeAddress();
         node(own, first, own);

@@ -149,7 +149,7 @@ public final class CrashReports implements MembershipListener {
             found = LastViewFile.read(disk);
             isNew = found.isEmpty();
         } catch (DiskInUseException e) {
-            // Without the last view, this node could found another group.
+            // Without the last view, this node could bootstrap another group.
             context.execute(() -> context.explain(String.valueOf(e.getMessage())));
             context.environment()
                     .after(RETRY_NANOS, () -> context.executors().storage().execute(this::read));
@@ -187,9 +187,9 @@ public final class CrashReports implements MembershipListener {
                 last.report().number(),
                 last.addresses());
         context.notes().endedOnDisk(last.report());
-        // Under last-survivor, protocols generate lines without a timestamp.
+        // Under last-survivor, protocols generate timelines without a timestamp.
         if (context.settings().policy() != View.Policy.LAST_SURVIVOR) {
-            context.notes().noteLine(last.report().line(), before.incarnation());
+            context.notes().noteTimeline(last.report().timeline(), before.incarnation());
         }
         if (!context.self().succeeds(before)) {
             context.notes().noteIncarnation(before.incarnation());
@@ -461,7 +461,7 @@ public final class CrashReports implements MembershipListener {
                 ordinals.add(member.ordinal());
             }
         }
-        return new CrashReport(context.self(), state.epoch(), view.line(), view.number(), ordinals, false);
+        return new CrashReport(context.self(), state.epoch(), view.timeline(), view.number(), ordinals, false);
     }
 
     private Update update(CrashReport report) {
@@ -635,7 +635,7 @@ public final class CrashReports implements MembershipListener {
     public void announceGivingUp() {
         // Nobody counts a joiner that has not received the group's state yet.
         state.findView().ifPresent(view -> {
-            CrashReport last = markIfRetained(CrashReport.ofJoiner(context.self(), state.epoch(), view.line()));
+            CrashReport last = markIfRetained(CrashReport.ofJoiner(context.self(), state.epoch(), view.timeline()));
             context.notes().ended(last);
             send(last, peers.all(), context.now());
             Update update = update(last);
@@ -652,7 +652,8 @@ public final class CrashReports implements MembershipListener {
      *     reason, and still have the state
      */
     public void close(boolean left, boolean isSuspended) {
-        // The others have the group's state. If this node returns, it must hear from them before it founds the group.
+        // The others have the group's state. If this node returns, it must hear from them before it bootstraps the
+        // group.
         Optional<LastView> remembered = left && !state.otherNames().isEmpty()
                 ? end.map(last -> new LastView(
                         last,

@@ -242,7 +242,7 @@ public final class RemainingCopies {
                                 state.describe(), state.undeliveredTail().progress(), copies())
                         .map(node -> node.getKey() + " has retained more of the log");
         if (better.isPresent()) {
-            retained.retain(state, state.view().line());
+            retained.retain(state, state.view().timeline());
             context.finish(End.EXCLUDED, better.get() + "; this member yields to it and rejoins");
         } else {
             listener.onlyCopiesRemain();

@@ -35,7 +35,7 @@ public final class GroupSearch {
     private final Seeds seeds;
     private final long retryNanos;
     private final long timeoutNanos;
-    private final long foundDelayNanos;
+    private final long bootstrapDelayNanos;
     private Optional<Seed> asked = Optional.empty();
     private final Set<Seed> askedInRound = new HashSet<>();
     private long askedSinceNanos;
@@ -68,12 +68,12 @@ public final class GroupSearch {
         this.paths = paths;
         this.retryNanos = context.settings().timing().joinRetryNanos();
         this.timeoutNanos = Math.max(4 * retryNanos, context.settings().timing().suspicionNanos() / 2);
-        this.foundDelayNanos = context.settings().timing().foundDelayNanos();
+        this.bootstrapDelayNanos = context.settings().timing().bootstrapDelayNanos();
         this.discovery = new Discovery(context, configured);
         this.seeds = new Seeds(
                 paths::own,
                 context.self().name(),
-                context.settings().foundQuorum(),
+                context.settings().bootstrapQuorum(),
                 context.settings().policy());
         if (!discovery.looksUp()) {
             lookUp();
@@ -109,9 +109,9 @@ public final class GroupSearch {
         }
         if (inRound && nowNanos >= roundUntilNanos) {
             giveUpOnSilent();
-        } else if (inRound && foundDelayNanos > 0 && nowNanos >= nextProbeNanos && !seeds.roundOver()) {
+        } else if (inRound && bootstrapDelayNanos > 0 && nowNanos >= nextProbeNanos && !seeds.roundOver()) {
             // A silent address makes a round last longer than a restarted first seed listens.
-            nextProbeNanos = nowNanos + foundDelayNanos / PROBES_PER_DELAY;
+            nextProbeNanos = nowNanos + bootstrapDelayNanos / PROBES_PER_DELAY;
             firstSeed()
                     .map(first -> first.seenFrom(paths.main().transport))
                     .flatMap(first -> seeds.askAgain(first).or(() -> seeds.at(first)))
@@ -125,7 +125,7 @@ public final class GroupSearch {
         if (rounds++ == 0) {
             firstRoundNanos = nowNanos;
         }
-        nextProbeNanos = nowNanos + foundDelayNanos / PROBES_PER_DELAY;
+        nextProbeNanos = nowNanos + bootstrapDelayNanos / PROBES_PER_DELAY;
         roundUntilNanos = nowNanos + 2 * timeoutNanos;
         asked = Optional.empty();
         if (discovery.looksUp()) {
@@ -169,7 +169,7 @@ public final class GroupSearch {
                 // asked over another path.
                 boolean isAside = path != paths.main() && peers.isReachedOver(paths.main(), id);
                 if (!isAside) {
-                    peers.lease(id, path, address, nowNanos + 2 * timeoutNanos);
+                    peers.keepUntil(id, path, address, nowNanos + 2 * timeoutNanos);
                 }
             }
         });
@@ -222,7 +222,7 @@ public final class GroupSearch {
         roundUntilNanos = nowNanos + 2 * timeoutNanos;
         for (Seed seed : seeds.all()) {
             if (seed.status == Status.FOUND) {
-                seed.id.map(peers::find).ifPresent(peer -> peers.lease(peer.id, peer.path(), "", roundUntilNanos));
+                seed.id.map(peers::find).ifPresent(peer -> peers.keepUntil(peer.id, peer.path(), "", roundUntilNanos));
             }
         }
     }
@@ -258,7 +258,7 @@ public final class GroupSearch {
     public void pause(long nowNanos) {
         long pause =
                 rounds <= QUICK_ROUNDS ? retryNanos / 10 : retryNanos * Math.min(SLOWEST_FACTOR, rounds / QUICK_ROUNDS);
-        nextRoundNanos = nowNanos + (foundDelayNanos == 0 ? pause : Math.min(pause, foundDelayNanos / 2));
+        nextRoundNanos = nowNanos + (bootstrapDelayNanos == 0 ? pause : Math.min(pause, bootstrapDelayNanos / 2));
     }
 
     /** The next round begins as soon as possible. */
@@ -281,14 +281,14 @@ public final class GroupSearch {
 
     /**
      * At every tick of a member. Dials the first seed while no node is known there, so that a new process there does
-     * not found a second group.
+     * not bootstrap a second group.
      */
     public void probeFirstSeed(long nowNanos) {
-        if (foundDelayNanos == 0 || seeds.isFirst()) {
+        if (bootstrapDelayNanos == 0 || seeds.isFirst()) {
             isProbing = false;
             return;
         }
-        long period = Math.floorDiv(nowNanos, foundDelayNanos / PROBES_PER_DELAY);
+        long period = Math.floorDiv(nowNanos, bootstrapDelayNanos / PROBES_PER_DELAY);
         long elapsed = period - probedPeriod;
         if (elapsed != 0) {
             probedPeriod = period;
@@ -325,7 +325,7 @@ public final class GroupSearch {
 
     /** A member has contacted this node, which may be unable to reach it in turn. */
     public void contacted(MemberId member) {
-        if (foundDelayNanos > 0 && !discovery.looksUp() && contactedBy.size() < Seeds.LIMIT) {
+        if (bootstrapDelayNanos > 0 && !discovery.looksUp() && contactedBy.size() < Seeds.LIMIT) {
             contactedBy.add(member.name());
         }
     }
@@ -337,7 +337,7 @@ public final class GroupSearch {
 
     /** Whether members that this node does not know have had the time to contact it. */
     public boolean isContactWaitOver(long nowNanos) {
-        return nowNanos - firstRoundNanos >= foundDelayNanos;
+        return nowNanos - firstRoundNanos >= bootstrapDelayNanos;
     }
 
     // ---- addresses
@@ -363,9 +363,9 @@ public final class GroupSearch {
     }
 
     /**
-     * Another node that is not in the group asks this one. It may found the group when it has the answer. So this node
-     * has to ask it, too, before it founds the group itself. Where seeds are looked up, nodes may know different ones.
-     * So this node passes the addresses of those that have asked on to those that ask later.
+     * Another node that is not in the group asks this one. It may bootstrap the group when it has the answer. So this
+     * node has to ask it, too, before it bootstraps the group itself. Where seeds are looked up, nodes may know
+     * different ones. So this node passes the addresses of those that have asked on to those that ask later.
      */
     public List<String> onJoinRequest(Member asking) {
         List<String> others = discovery.looksUp()

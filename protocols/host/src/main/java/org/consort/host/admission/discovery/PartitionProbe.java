@@ -87,6 +87,6 @@ public final class PartitionProbe implements MembershipListener {
         if (id.equals(context.self()) || peers.find(id) != null) {
             return;
         }
-        peers.lease(id, path, address, nowNanos + 2 * suspicionNanos);
+        peers.keepUntil(id, path, address, nowNanos + 2 * suspicionNanos);
     }
 }

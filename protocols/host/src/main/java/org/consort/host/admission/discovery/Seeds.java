@@ -116,7 +116,7 @@ public final class Seeds {
 
     /** Whether the last round may have missed the group. */
     private boolean hidden;
-    /** Whether another node was told in this round that this one does not found the group. */
+    /** Whether another node was told in this round that this one does not bootstrap the group. */
     private boolean declined;
 
     private Map<String, String> missing = Map.of();
@@ -124,7 +124,7 @@ public final class Seeds {
     /**
      * @param own the addresses of this node
      * @param self this node's name
-     * @param quorum where seeds are looked up: how many nodes must have met before one founds the group; else 0
+     * @param quorum where seeds are looked up: how many nodes must have met before one bootstraps the group; else 0
      * @param policy as configured at this node
      */
     Seeds(Supplier<List<String>> own, String self, int quorum, View.Policy policy) {
@@ -209,7 +209,8 @@ public final class Seeds {
     void newRound(long nowNanos) {
         roundBeganNanos = nowNanos;
         declined = false;
-        // Where seeds are looked up, addresses change: those of nodes that are gone must not block the founding of the
+        // Where seeds are looked up, addresses change: those of nodes that are gone must not block the bootstrapping of
+        // the
         // group forever.
         all.values()
                 .removeIf(seed ->
@@ -324,7 +325,7 @@ public final class Seeds {
         return seed.mayHaveMoved || givesUpSilentNodes && seed.remedy.isEmpty();
     }
 
-    /** Whether this node may found the group if it does not exist. */
+    /** Whether this node may bootstrap the group if it does not exist. */
     public boolean isFirst() {
         if (quorum > 0) {
             return others().stream().allMatch(name -> self.compareTo(name) < 0);
@@ -335,10 +336,10 @@ public final class Seeds {
     }
 
     /**
-     * Answers another node that asks whether this node would found the group. The other node relies on a "no" for a
+     * Answers another node that asks whether this node would bootstrap the group. The other node relies on a "no" for a
      * while, so this node then needs another round.
      */
-    public boolean mayFound() {
+    public boolean mayBootstrap() {
         boolean first = quorum == 0 && isFirst();
         declined |= first && hidden;
         return first && !hidden;
@@ -376,8 +377,8 @@ public final class Seeds {
     }
 
     /**
-     * Advice for a node that waits for silent seeds. It never names {@code found=always}: the other nodes may only be
-     * slow to start, and an operator who followed that advice at each of them would found several groups.
+     * Advice for a node that waits for silent seeds. It never names {@code bootstrap=always}: the other nodes may only
+     * be slow to start, and an operator who followed that advice at each of them would bootstrap several groups.
      */
     public String lostStateAdvice() {
         return silentAddressAdvice()
@@ -400,18 +401,18 @@ public final class Seeds {
                                 + " in Kubernetes, delete its pod with --force"));
     }
 
-    /** Says which node founds the group, if this one is not {@linkplain #isFirst the first}. */
-    public String founder() {
+    /** Says which node bootstraps the group, if this one is not {@linkplain #isFirst the first}. */
+    public String bootstrapNode() {
         if (quorum > 0) {
-            return "the node whose name sorts first founds the group, once every address has answered"
+            return "the node whose name sorts first bootstraps the group, once every address has answered"
                     + silentAddressAdvice().orElse("");
         }
         String first = configured.get(0);
         return at(first).filter(seed -> seed.status == Status.NOT_IN).isPresent()
                 ? "the first seed, " + first
-                        + ", founds the group once all of its seeds have answered, provided that it"
+                        + ", bootstraps the group once all of its seeds have answered, provided that it"
                         + " is first in its own list: give all nodes the same seeds in the same order"
-                : "this node is not the first seed, so it does not found the group: start " + first
+                : "this node is not the first seed, so it does not bootstrap the group: start " + first
                         + ", or correct 'seeds' if no node should be at that address" + lostStateAdvice();
     }
 }

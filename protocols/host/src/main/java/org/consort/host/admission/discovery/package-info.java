@@ -1,5 +1,5 @@
 /**
- * Finds the nodes of a group through its seeds, and decides whether this node may found the group.
+ * Finds the nodes of a group through its seeds, and decides whether this node may bootstrap the group.
  *
  * <p>Read {@link org.consort.host.admission.discovery.GroupSearch} first.
  */

@@ -21,7 +21,7 @@ import org.consort.spi.protocol.ProtocolFactory;
 /**
  * The rules by which a member admits a joiner. {@link #refusal} says whether a node may join at all, and {@link #delay}
  * whether it may do so now. The joiner shows the reason to its operator, and asks again. The rules do not apply to a
- * node that founds the group. Group's thread.
+ * node that bootstraps the group. Group's thread.
  */
 public final class AdmissionPolicy implements MembershipListener {
 
@@ -140,7 +140,7 @@ public final class AdmissionPolicy implements MembershipListener {
         members.removeIf(member -> member.name().equals(joiner.name()));
         members.add(joiner);
         View next = new View(
-                view.line(),
+                view.timeline(),
                 view.number() + 1,
                 state.lastIndex() + 1,
                 view.policy(),

@@ -34,7 +34,7 @@ import org.consort.host.durable.backup.BackupRestore;
 import org.consort.host.durable.recovery.GroupRecovery;
 import org.consort.host.durable.recovery.TransportRedirect;
 import org.consort.host.kernel.context.End;
-import org.consort.host.kernel.context.HostSettings.Found;
+import org.consort.host.kernel.context.HostSettings.Bootstrap;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.Phase;
 import org.consort.host.kernel.log.GroupSnapshot;
@@ -64,8 +64,8 @@ import org.slf4j.LoggerFactory;
  *   <li><b>View.</b> The node applies the view that contains it, and starts its protocol.
  * </ol>
  *
- * <p>If a round of the search finds no member, the {@link RecoveryPolicy} may let the node found the group, or continue
- * it with {@link RetainedStateRestart}. If a step fails, the search begins again. Group's thread.
+ * <p>If a round of the search finds no member, the {@link RecoveryPolicy} may let the node bootstrap the group, or
+ * continue it with {@link RetainedStateRestart}. If a step fails, the search begins again. Group's thread.
  */
 public final class Joiner {
     private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
@@ -336,14 +336,14 @@ public final class Joiner {
         Decision decision = decide(unheard(nowNanos));
         if (decision.action() == Action.CONTINUE) {
             retainedRestart.restore();
-        } else if (decision.action() != Action.FOUND) {
+        } else if (decision.action() != Action.BOOTSTRAP) {
             keepSearching(decision, nowNanos);
         } else if (models.isUsed()) {
             context.finish(End.MUST_REJOIN, "the group whose state this node was restoring is gone");
         } else if (context.notes().hasBackup()) {
-            backup.found();
+            backup.bootstrap();
         } else {
-            membership.found();
+            membership.bootstrap();
         }
     }
 
@@ -366,18 +366,18 @@ public final class Joiner {
     }
 
     private Decision decide(Unheard unheard) {
-        Found found = context.settings().found();
+        Bootstrap bootstrap = context.settings().bootstrap();
         StateCopy own = recovery.describe();
         Optional<Force> force = retainedRestart.dueForce().filter(how -> retained.index() > 0);
         if (!own.exists()
                 && hasProtocol()
-                && (found == Found.ALWAYS
-                        || found == Found.AUTO && search.seeds().isFirst())) {
-            own = StateCopy.FOUNDER;
+                && (bootstrap == Bootstrap.ALWAYS
+                        || bootstrap == Bootstrap.AUTO && search.seeds().isFirst())) {
+            own = StateCopy.BOOTSTRAP_NODE;
         }
         if (force.isPresent()) {
             own = retained.describe();
-        } else if (found == Found.ALWAYS && !own.isDurable() && !retained.wasSuspended()) {
+        } else if (bootstrap == Bootstrap.ALWAYS && !own.isDurable() && !retained.wasSuspended()) {
             force = Optional.of(Force.IF_BLOCKED);
         }
         Map<String, StateCopy> copies = search.seeds().copies();
@@ -405,13 +405,13 @@ public final class Joiner {
         }
         String why = decision.why();
         if (!hasProtocol() && retained.index() == 0) {
-            why = "this node can't found the group without protocol '"
+            why = "this node can't bootstrap the group without protocol '"
                     + state.namedStack().protocol() + "'; it has "
                     + context.modules().protocolTypes() + ": install that bundle, or correct 'protocol'";
         } else if (why.isEmpty() && decision.action() == Action.WAIT) {
-            why = context.settings().found() == Found.NEVER
-                    ? "this node never founds a group (found=never)"
-                    : search.seeds().founder();
+            why = context.settings().bootstrap() == Bootstrap.NEVER
+                    ? "this node never bootstraps a group (bootstrap=never)"
+                    : search.seeds().bootstrapNode();
         } else if (decision.action() == Action.WAIT && retained.index() > 0) {
             why += retainedRestart.adviceToForce();
         } else if (decision.action() == Action.WAIT && search.isContactWaitOver(nowNanos)) {
@@ -440,11 +440,11 @@ public final class Joiner {
             return new JoinResponse(
                     JoinResponse.Verdict.WAIT, why + context.status().stateDetail(), "", addresses, 0, List.of(), own);
         }
-        boolean founds = !own.exists()
+        boolean bootstraps = !own.exists()
                 && hasProtocol()
-                && context.settings().found() != Found.NEVER
+                && context.settings().bootstrap() != Bootstrap.NEVER
                 && !context.notes().isLastViewLost()
-                && search.seeds().mayFound();
+                && search.seeds().mayBootstrap();
         return new JoinResponse(
                 JoinResponse.Verdict.NOT_IN,
                 context.status().stateDetail(),
@@ -452,7 +452,7 @@ public final class Joiner {
                 addresses,
                 0,
                 List.copyOf(retained.mayHaveState()),
-                founds ? StateCopy.FOUNDER : own);
+                bootstraps ? StateCopy.BOOTSTRAP_NODE : own);
     }
 
     // ---- if a step fails
@@ -491,7 +491,7 @@ public final class Joiner {
                     && state.view().size() <= 2
                     && state.stack().isInMemory()) {
                 // This node may have the only remaining copy of the state.
-                retained.retain(state, state.view().line());
+                retained.retain(state, state.view().timeline());
             }
         }
         if (mayBeInView || recovery.hasLog()) {

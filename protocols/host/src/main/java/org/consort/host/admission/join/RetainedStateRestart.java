@@ -166,20 +166,20 @@ final class RetainedStateRestart {
             search.pause(context.now());
             return;
         }
-        long line = state.newLine(forced.isEmpty());
-        if (applyTail(line)) {
+        long timeline = state.newTimeline(forced.isEmpty());
+        if (applyTail(timeline)) {
             long last = state.lastIndex();
             // If the protocol fails to start, the request has had an effect, and must not be refused.
             Optional<ForceRequest> granted = forced;
             forced = Optional.empty();
             retained.discard();
-            membership.continueAlone(line, granted.isPresent());
+            membership.continueAlone(timeline, granted.isPresent());
             granted.ifPresent(request -> settle(
                     request,
                     new Outcome.Done<>(
                             Receipt.NONE,
                             new StackChangeResult(
-                                    state.epoch(), last, state.view().line(), List.copyOf(others)))));
+                                    state.epoch(), last, state.view().timeline(), List.copyOf(others)))));
         }
     }
 
@@ -187,9 +187,9 @@ final class RetainedStateRestart {
      * A protocol that has failed may have left a broken tail. That ends this member, but must not cost the state before
      * the tail.
      */
-    private boolean applyTail(long line) {
+    private boolean applyTail(long timeline) {
         try {
-            membership.salvage(retained.tail(), line, true);
+            membership.salvage(retained.tail(), timeline, true);
         } catch (RuntimeException | Error e) {
             LOG.warn("CONSORT-H308 group={} the protocol's undelivered entries can't be applied", context.name(), e);
             retained.dropTail(search.seeds().copies().values());

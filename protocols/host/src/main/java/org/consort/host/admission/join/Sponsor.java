@@ -60,7 +60,7 @@ public final class Sponsor implements MembershipListener {
     private final CrashReports crashReports;
     private final RemainingCopies remainingCopies;
 
-    private final long leaseNanos;
+    private final long silenceLimitNanos;
     private final Map<MemberId, StateSender> transfers = new LinkedHashMap<>();
     private final Conditions.Source failing;
     /** When the next joiner may try it again. */
@@ -92,7 +92,7 @@ public final class Sponsor implements MembershipListener {
         this.crashReports = crashReports;
         this.remainingCopies = remainingCopies;
         HostSettings.Timing timing = context.settings().timing();
-        this.leaseNanos = 3 * timing.suspicionNanos();
+        this.silenceLimitNanos = 3 * timing.suspicionNanos();
     }
 
     /** The link to a node is up. The node may have sent its request before that. */
@@ -110,7 +110,7 @@ public final class Sponsor implements MembershipListener {
         }
         // A replica keeps the link that its protocol uses.
         if (replicas.find(from).isEmpty()) {
-            peers.lease(from, path, request.address(), nowNanos + leaseNanos);
+            peers.keepUntil(from, path, request.address(), nowNanos + silenceLimitNanos);
         }
         answer(from, path, request, nowNanos);
     }
@@ -153,7 +153,7 @@ public final class Sponsor implements MembershipListener {
         View view = state.view();
         if (request.copy().isDurable()
                 && (state.isDurable()
-                        || request.copy().line() == view.line()
+                        || request.copy().timeline() == view.timeline()
                                 && request.copy().epoch() > state.epoch())) {
             return respond(Verdict.WAIT, "a node with a log enters the view through its protocol");
         }
@@ -433,8 +433,8 @@ public final class Sponsor implements MembershipListener {
         unanswered.keySet().removeIf(id -> peers.find(id).isEmpty());
         for (StateSender outgoing : List.copyOf(transfers.values())) {
             MemberId id = outgoing.joiner.id();
-            peers.renewLease(id, nowNanos + leaseNanos);
-            boolean gone = peers.isGone(id) || nowNanos - outgoing.heardNanos > leaseNanos;
+            peers.extend(id, nowNanos + silenceLimitNanos);
+            boolean gone = peers.isGone(id) || nowNanos - outgoing.heardNanos > silenceLimitNanos;
             if (gone
                     || outgoing.stream.isBroken()
                     || outgoing.isComplete

@@ -399,7 +399,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         if (closed) {
             return;
         }
-        peers.renewLease(sponsor, nowNanos + silenceLimitNanos);
+        peers.extend(sponsor, nowNanos + silenceLimitNanos);
         if (from != null) {
             from.credit();
         } else {
@@ -456,8 +456,8 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
         List<String> missing = new ArrayList<>();
         for (Member member : state.findView().orElseThrow().members()) {
-            PeerSummary peer =
-                    peers.lease(member.id(), state.mainPath(), state.addressOf(member), nowNanos + silenceLimitNanos);
+            PeerSummary peer = peers.keepUntil(
+                    member.id(), state.mainPath(), state.addressOf(member), nowNanos + silenceLimitNanos);
             if (!peer.isOutboundUp()) {
                 approached.remove(member.id());
             } else if (approached.add(member.id())) {

@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Merges partitions when this member meets another side of its group: one that continued without it, or another line
- * altogether. The side that does not prevail yields, after asking. A member that allows it promises not to yield to the
- * asker's line, so that the two sides can't both vanish. Members with logs on disk never yield; see
+ * Merges partitions when this member meets another side of its group: one that continued without it, or another
+ * timeline altogether. The side that does not prevail yields, after asking. A member that allows it promises not to
+ * yield to the asker's timeline, so that the two sides can't both vanish. Members with logs on disk never yield; see
  * {@link org.consort.host.durable.recovery.Replicas}. Group's thread.
  */
 public final class PartitionMerge implements MembershipListener {
@@ -96,7 +96,7 @@ public final class PartitionMerge implements MembershipListener {
             return leftBehind(theirs);
         }
         // The sender can only conclude that it was left behind once it knows that both have the same history.
-        boolean isNewView = from.viewLine() != theirs.line() || from.viewNumber() != theirs.number();
+        boolean isNewView = from.viewTimeline() != theirs.timeline() || from.viewNumber() != theirs.number();
         return isNewView && theirs.number() < state.view().number() ? Reply.HEARTBEAT : Reply.NONE;
     }
 
@@ -111,11 +111,11 @@ public final class PartitionMerge implements MembershipListener {
 
     /** Whether one of the two views follows the other. */
     private boolean isSameSide(Heartbeat theirs) {
-        return theirs.line() == state.view().line() && !isForked(theirs);
+        return theirs.timeline() == state.view().timeline() && !isForked(theirs);
     }
 
     /**
-     * Whether two sides with the same line have diverged, because each considered the other proven dead: they have
+     * Whether two sides with the same timeline have diverged, because each considered the other proven dead: they have
      * different views with the same number.
      */
     private boolean isForked(Heartbeat theirs) {
@@ -134,7 +134,7 @@ public final class PartitionMerge implements MembershipListener {
      * fail before this node has the group's state.
      */
     private void prepareToYield(MemberId other, Heartbeat theirs) {
-        retained.retain(state, theirs.line());
+        retained.retain(state, theirs.timeline());
         List<String> names = new ArrayList<>(state.otherNames());
         names.add(other.name());
         context.notes().wasWith(names);
@@ -151,7 +151,7 @@ public final class PartitionMerge implements MembershipListener {
         return context.isLeaving() ? Reply.NONE : Reply.ASK_TO_YIELD;
     }
 
-    /** Another line, or another side of this one. */
+    /** Another timeline, or another side of this one. */
     private Reply onOtherSide(PeerSummary from, Heartbeat theirs, long nowNanos) {
         boolean forced = RecoveryPolicy.isSuperseded(state.describe(), theirs.copy());
         if (from.isMember() && !forced && state.forceable().isEmpty()) {
@@ -168,11 +168,11 @@ public final class PartitionMerge implements MembershipListener {
         return decision.yields() && !promised(side(theirs), nowNanos) ? Reply.ASK_TO_YIELD : Reply.NONE;
     }
 
-    /** Names a side: its line, or if that is this member's own, the line and the oldest member. */
+    /** Names a side: its timeline, or if that is this member's own, the timeline and the oldest member. */
     private long side(Heartbeat theirs) {
-        return theirs.line() == state.view().line()
-                ? theirs.line() ^ ~(long) theirs.side().oldest()
-                : theirs.line();
+        return theirs.timeline() == state.view().timeline()
+                ? theirs.timeline() ^ ~(long) theirs.side().oldest()
+                : theirs.timeline();
     }
 
     private Decision decide(MemberId from, Heartbeat theirs) {
@@ -201,15 +201,15 @@ public final class PartitionMerge implements MembershipListener {
 
         if (warnedOf.size() < GROUP_LIMIT && warnedOf.add(theirs.side().origin())) {
             LOG.warn(
-                    "CONSORT-H209 group={} line={} another group with this name is running, with {}, line {}:"
-                            + " the two were founded separately, and both have acknowledged entries or logs on disk, so"
+                    "CONSORT-H209 group={} timeline={} another group with this name is running, with {}, timeline {}:"
+                            + " the two were bootstrapped separately, and both have acknowledged entries or logs on disk, so"
                             + " neither yields. Decide which one to keep. Then save the data that only the other one"
                             + " has, stop its nodes, move their log-GROUP directories away if there are any, and start"
                             + " them again with the seeds of the group that you keep",
                     context.name(),
-                    Long.toHexString(state.view().line()),
+                    Long.toHexString(state.view().timeline()),
                     from,
-                    Long.toHexString(theirs.line()));
+                    Long.toHexString(theirs.timeline()));
         }
     }
 
@@ -245,7 +245,7 @@ public final class PartitionMerge implements MembershipListener {
      * to.
      */
     public void onYieldGrant(MemberId from, ByteReader in, long nowNanos) {
-        long line = in.getLong();
+        long timeline = in.getLong();
         Heartbeat theirs = Heartbeat.read(in);
         in.check(theirs.copy().isMember(), "a grant from a node that is not a member");
         if (context.isLeaving()) {
@@ -274,8 +274,9 @@ public final class PartitionMerge implements MembershipListener {
         }
         // The sender may be in this view: if it was forced, it left the view without the protocol, which could not
         // remove it.
-        if (line == state.view().line()) {
-            LOG.warn("CONSORT-H206 group={} line={} yields-to={}", context.name(), Long.toHexString(line), from);
+        if (timeline == state.view().timeline()) {
+            LOG.warn(
+                    "CONSORT-H206 group={} timeline={} yields-to={}", context.name(), Long.toHexString(timeline), from);
             prepareToYield(from, theirs);
             context.finish(
                     End.DIVERGED,
@@ -331,7 +332,7 @@ public final class PartitionMerge implements MembershipListener {
         return isDue;
     }
 
-    private boolean promised(long line, long nowNanos) {
-        return promises.getOrDefault(line, Long.MIN_VALUE) > nowNanos;
+    private boolean promised(long timeline, long nowNanos) {
+        return promises.getOrDefault(timeline, Long.MIN_VALUE) > nowNanos;
     }
 }

@@ -15,8 +15,8 @@ import org.consort.host.base.wire.StateCopy.Kind;
 import org.consort.host.base.wire.StateCopy.Side;
 
 /**
- * Decides whether a node founds its group, waits, continues with its own copy of the state, or gives that copy up. The
- * functions are pure: their callers collect the copies, and carry out the decision. See
+ * Decides whether a node bootstraps its group, waits, continues with its own copy of the state, or gives that copy up.
+ * The functions are pure: their callers collect the copies, and carry out the decision. See
  * {@code docs/internals/recovery-policy.md}.
  */
 public final class RecoveryPolicy {
@@ -28,7 +28,7 @@ public final class RecoveryPolicy {
         /** Nothing, until more nodes have answered. */
         WAIT,
         /** Starts a new group. */
-        FOUND,
+        BOOTSTRAP,
         /** Continues the group with its own copy. */
         CONTINUE,
         /** Gets the state from another node, as soon as that node can admit it. */
@@ -117,13 +117,15 @@ public final class RecoveryPolicy {
         return copy.isMember() || copy.kind() == Kind.LOG;
     }
 
-    /** A member, or a node with a log, meets a member of another side. A durable copy never yields to another line. */
+    /**
+     * A member, or a node with a log, meets a member of another side. A durable copy never yields to another timeline.
+     */
     private static Decision decideMerge(StateCopy own, String name, StateCopy other) {
-        if (own.kind() == Kind.LOG && own.line() != other.line()) {
+        if (own.kind() == Kind.LOG && own.timeline() != other.timeline()) {
             return new Decision(
                     Action.REFUSE,
                     name,
-                    "the running group is not the one whose log this node has: it was founded again, perhaps by a"
+                    "the running group is not the one whose log this node has: it was bootstrapped again, perhaps by a"
                             + " node that had lost its log, or it has changed to a stack in memory. To use this log, stop"
                             + " that group and start the nodes that have the log; a group in memory then loses its state."
                             + " To join that group, move the folder log-GROUP away, but only if nobody needs its contents");
@@ -166,10 +168,10 @@ public final class RecoveryPolicy {
                 : new Decision(Action.JOIN, winner, winner + " has retained newer state");
     }
 
-    /** The node with the best copy continues or founds the group, once no better copy can exist. */
+    /** The node with the best copy continues or bootstraps the group, once no better copy can exist. */
     private static Decision choose(StateCopy own, String winner, StateCopy best, Unheard unheard) {
         Optional<Doubt> doubt = unheard.doubts().stream()
-                .filter(each -> each.concernsAll || own.kind() == Kind.FOUNDER)
+                .filter(each -> each.concernsAll || own.kind() == Kind.BOOTSTRAP_NODE)
                 .sorted()
                 .findFirst();
         if (!winner.isEmpty() && best.exists()) {
@@ -190,22 +192,22 @@ public final class RecoveryPolicy {
             return new Decision(
                     Action.JOIN,
                     winner,
-                    "both this node and " + winner + " are first in their own seed lists, and the latter founds the"
+                    "both this node and " + winner + " are first in their own seed lists, and the latter bootstraps the"
                             + " group: give all nodes the same seeds in the same order");
         }
-        return new Decision(own.exists() ? Action.CONTINUE : Action.FOUND);
+        return new Decision(own.exists() ? Action.CONTINUE : Action.BOOTSTRAP);
     }
 
     /** Whether an operator has forced the group to continue without the first copy. */
     public static boolean isSuperseded(StateCopy copy, StateCopy other) {
-        return View.forces(other.line()) > View.forces(copy.line());
+        return View.forces(other.timeline()) > View.forces(copy.timeline());
     }
 
     /** Whether the first copy is better than the second. Of two copies, at most one prevails. */
     public static boolean prevails(StateCopy one, StateCopy other) {
         if (!one.exists() || !other.exists()) {
             return one.kind().compareTo(other.kind()) > 0;
-        } else if (View.forces(one.line()) != View.forces(other.line())) {
+        } else if (View.forces(one.timeline()) != View.forces(other.timeline())) {
             return isSuperseded(other, one);
         } else if (one.side().isPresent() && other.side().isPresent()) {
             return bySide(Math.max(side(one).number(), side(other).number())).compare(one, other) < 0;
@@ -234,7 +236,7 @@ public final class RecoveryPolicy {
      */
     public static Optional<Map.Entry<String, StateCopy>> longerLog(
             StateCopy own, List<Long> tail, Map<String, StateCopy> others) {
-        Predicate<StateCopy> isComparable = copy -> copy.line() == own.line()
+        Predicate<StateCopy> isComparable = copy -> copy.timeline() == own.timeline()
                 && copy.epoch() == own.epoch()
                 && !copy.tail().isEmpty();
         Map<String, StateCopy> byName = new TreeMap<>(others);
@@ -261,7 +263,7 @@ public final class RecoveryPolicy {
                 .thenComparing(copy -> minorities(side(copy), newestView), Long::compareUnsigned)
                 .thenComparingInt(copy -> -side(copy).size())
                 .thenComparingInt(copy -> side(copy).oldest())
-                .thenComparing(StateCopy::line, Long::compareUnsigned)
+                .thenComparing(StateCopy::timeline, Long::compareUnsigned)
                 .thenComparing(copy -> side(copy).digest(), Long::compareUnsigned);
     }
 

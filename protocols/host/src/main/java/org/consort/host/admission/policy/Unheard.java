@@ -18,18 +18,18 @@ public record Unheard(Set<String> nodes, Set<Doubt> doubts) {
         LAST_VIEW_LOST(
                 true,
                 "this node can't read its last view of the group (CONSORT-H410), so it does not know who"
-                        + " may have the group's state: it waits for members, and does not found a group"),
+                        + " may have the group's state: it waits for members, and does not bootstrap a group"),
         TOO_FEW_NODES(
                 true,
-                "when as many nodes as found.quorum have met, and every address has answered, the node"
-                        + " whose name sorts first founds the group"),
+                "when as many nodes as bootstrap.quorum have met, and every address has answered, the node"
+                        + " whose name sorts first bootstraps the group"),
         SILENT_SEED(
                 false,
-                "this node founds the group once every other seed has answered that the group isn't"
+                "this node bootstraps the group once every other seed has answered that the group isn't"
                         + " there. A silent seed may have the group's state: bring it back"),
-        UNKNOWN_MEMBERS(false, "this node founds the group unless a member contacts it within found.delay.ms");
+        UNKNOWN_MEMBERS(false, "this node bootstraps the group unless a member contacts it within bootstrap.delay.ms");
 
-        /** If false, it matters only to a founder: a node with state knows by name who may have newer state. */
+        /** If false, it matters only to a bootstrap node: a node with state knows by name who may have newer state. */
         final boolean concernsAll;
 
         final String why;

@@ -16,8 +16,8 @@ public final class Listeners {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
-    /** The first entry of a log is the founder's view. */
-    private static final long FOUNDING_INDEX = 1;
+    /** The first entry of a log is the bootstrap node's view. */
+    private static final long BOOTSTRAP_INDEX = 1;
 
     private volatile List<Entry> all = List.of();
     private volatile List<GroupListener> ofMessages = List.of();
@@ -27,8 +27,8 @@ public final class Listeners {
     /** The log index up to which messages were delivered, by any incarnation. Group's thread. */
     private long deliveredIndex;
 
-    /** The line of the history in which that index is. Group's thread. */
-    private long deliveredLine;
+    /** The timeline of the history in which that index is. Group's thread. */
+    private long deliveredTimeline;
 
     /** A registration. The same listener can have several. */
     private static final class Entry {
@@ -95,8 +95,8 @@ public final class Listeners {
     }
 
     /** The listeners were given the messages up to this position. Group's thread. */
-    public void receivedUpTo(long line, long index) {
-        deliveredLine = line;
+    public void receivedUpTo(long timeline, long index) {
+        deliveredTimeline = timeline;
         deliveredIndex = index;
     }
 
@@ -104,14 +104,14 @@ public final class Listeners {
      * The listeners are about to get what follows this position. Reports a gap, unless they are at that position.
      * Group's thread.
      */
-    public void continueAfter(long line, long index, Callbacks callbacks) {
+    public void continueAfter(long timeline, long index, Callbacks callbacks) {
         long after = deliveredIndex;
-        boolean continues = after == 0 ? index <= FOUNDING_INDEX : index == after && line == deliveredLine;
+        boolean continues = after == 0 ? index <= BOOTSTRAP_INDEX : index == after && timeline == deliveredTimeline;
         List<GroupListener> to = ofMessages;
         if (!continues && !to.isEmpty()) {
             callbacks.execute(() -> to.forEach(listener -> call(listener, l -> l.onGap(after, index))));
         }
-        receivedUpTo(line, index);
+        receivedUpTo(timeline, index);
     }
 
     /** Calls all listeners. On the callback thread. */

@@ -107,7 +107,7 @@ public final class GroupSecurity {
 
     /**
      * Why the group must not even open a channel on this transport; empty if it may. A channel that only lacks TLS
-     * stays open and denies all links, because a node that finds nobody at its seeds could found the group a second
+     * stays open and denies all links, because a node that finds nobody at its seeds could bootstrap the group a second
      * time.
      */
     public Optional<String> exposure(String name, Transport transport) {

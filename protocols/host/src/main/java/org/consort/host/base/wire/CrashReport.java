@@ -14,12 +14,12 @@ import org.consort.spi.MalformedException;
  *
  * @param member that has died
  * @param epoch in which it was last
- * @param line of the last view that it was in
+ * @param timeline of the last view that it was in
  * @param number of that view; 0 for a joiner that gave up before it was in any, see {@link #ofJoiner}
  * @param leftOut ordinals of the members of that view without which the group may have continued
  */
 public record CrashReport(
-        MemberId member, long epoch, long line, long number, Set<Integer> leftOut, boolean isRetained) {
+        MemberId member, long epoch, long timeline, long number, Set<Integer> leftOut, boolean isRetained) {
 
     private static final int MEMBERS_LIMIT = 255;
 
@@ -31,18 +31,18 @@ public record CrashReport(
      * The report of a joiner that ends. Only the joiner itself can know that it took part in nothing: its process could
      * be killed right after it has entered a view.
      */
-    public static CrashReport ofJoiner(MemberId member, long epoch, long line) {
-        return new CrashReport(member, epoch, line, 0, Set.of(), false);
+    public static CrashReport ofJoiner(MemberId member, long epoch, long timeline) {
+        return new CrashReport(member, epoch, timeline, 0, Set.of(), false);
     }
 
     /** This report, for a member whose node has retained the group's state. */
     public CrashReport retained() {
-        return new CrashReport(member, epoch, line, number, leftOut, true);
+        return new CrashReport(member, epoch, timeline, number, leftOut, true);
     }
 
     /** This report, for the case that the whole process has died and its retained state is lost. */
     public CrashReport ofProcess() {
-        return new CrashReport(member, epoch, line, number, leftOut, false);
+        return new CrashReport(member, epoch, timeline, number, leftOut, false);
     }
 
     /** Whether the dead member was in no view, and answered no frame of a protocol. */
@@ -51,7 +51,7 @@ public record CrashReport(
     }
 
     public ByteWriter write(ByteWriter out) {
-        out.putId(member).putLong(epoch).putLong(line).putLong(number);
+        out.putId(member).putLong(epoch).putLong(timeline).putLong(number);
         out.putInt(leftOut.size());
         leftOut.stream().sorted().forEach(out::putInt);
         return out.putByte(isRetained ? 1 : 0);
@@ -65,13 +65,13 @@ public record CrashReport(
     public static CrashReport read(ByteReader in) {
         MemberId member = in.getId();
         long epoch = in.getLong();
-        long line = in.getLong();
+        long timeline = in.getLong();
         long number = in.getLong();
         Set<Integer> leftOut = new HashSet<>();
         for (int left = in.count(MEMBERS_LIMIT, Integer.BYTES); left > 0; left--) {
             leftOut.add(in.getInt());
         }
-        return new CrashReport(member, epoch, line, number, leftOut, in.getByte() != 0);
+        return new CrashReport(member, epoch, timeline, number, leftOut, in.getByte() != 0);
     }
 
     /**
@@ -84,7 +84,7 @@ public record CrashReport(
      */
     public boolean showsContact(MemberId other, View present, long presentEpoch) {
         return epoch <= presentEpoch
-                && line == present.line()
+                && timeline == present.timeline()
                 && number <= present.number()
                 && !leftOut.contains(
                         present.members().get(present.rankOf(other)).ordinal());

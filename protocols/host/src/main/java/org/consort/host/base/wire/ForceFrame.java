@@ -26,10 +26,10 @@ public sealed interface ForceFrame {
      *
      * @param hasStopped whether submissions wait there, and nothing is ordered
      */
-    record Ask(long token, long line, boolean hasStopped, ProtocolStack stack) implements ForceFrame {
+    record Ask(long token, long timeline, boolean hasStopped, ProtocolStack stack) implements ForceFrame {
         @Override
         public ByteWriter write(ByteWriter out) {
-            return writeStack(out.putByte(1).putLong(token).putLong(line).putByte(hasStopped ? 1 : 0), stack);
+            return writeStack(out.putByte(1).putLong(token).putLong(timeline).putByte(hasStopped ? 1 : 0), stack);
         }
     }
 
@@ -58,7 +58,7 @@ public sealed interface ForceFrame {
          */
         public StateCopy rankAmong(Collection<Offer> all) {
             return isLogUnread && all.stream().anyMatch(this::isIncludedIn)
-                    ? new StateCopy(copy.kind(), copy.isDurable(), copy.line(), copy.epoch(), 0)
+                    ? new StateCopy(copy.kind(), copy.isDurable(), copy.timeline(), copy.epoch(), 0)
                     : copy;
         }
 
@@ -87,7 +87,7 @@ public sealed interface ForceFrame {
      */
     record Go(
             long token,
-            long line,
+            long timeline,
             boolean evenIfOrdering,
             boolean isAutomatic,
             List<String> compared,
@@ -101,7 +101,7 @@ public sealed interface ForceFrame {
         public ByteWriter write(ByteWriter out) {
             out.putByte(3)
                     .putLong(token)
-                    .putLong(line)
+                    .putLong(timeline)
                     .putByte(evenIfOrdering ? 1 : 0)
                     .putByte(isAutomatic ? 1 : 0);
             ViewCodec.texts(out, compared);
@@ -112,13 +112,14 @@ public sealed interface ForceFrame {
     /**
      * The outcome of the forced change.
      *
-     * @param line the new one; 0 if nothing was done
+     * @param timeline the new one; 0 if nothing was done
      * @param epoch the one that began
      * @param index the last entry of the one before
      * @param members names of the members and voters that the group had, as far as the one that continues knows
      * @param why nothing was done; empty if it was
      */
-    record Done(long token, long line, long epoch, long index, List<String> members, String why) implements ForceFrame {
+    record Done(long token, long timeline, long epoch, long index, List<String> members, String why)
+            implements ForceFrame {
 
         public Done {
             members = List.copyOf(members);
@@ -126,7 +127,7 @@ public sealed interface ForceFrame {
 
         @Override
         public ByteWriter write(ByteWriter out) {
-            out.putByte(4).putLong(token).putLong(line).putLong(epoch).putLong(index);
+            out.putByte(4).putLong(token).putLong(timeline).putLong(epoch).putLong(index);
             ViewCodec.texts(out, members);
             return out.putText(why);
         }

@@ -38,13 +38,13 @@ public final class FrameKind {
     /** A node without a link from the receiver asks for one: [text address]. */
     public static final int APPROACH = 11;
     /**
-     * A member of a lesser line or an earlier view, or one that was excluded, asks whether it may yield:
+     * A member of a lesser timeline or an earlier view, or one that was excluded, asks whether it may yield:
      * {@link Heartbeat} of the asker.
      */
     public static final int YIELD_ASK = 12;
     /**
-     * The asker may yield, and the sender won't yield to the asker's line: [long the asker's line], {@link Heartbeat}
-     * of the sender.
+     * The asker may yield, and the sender won't yield to the asker's timeline: [long the asker's timeline],
+     * {@link Heartbeat} of the sender.
      */
     public static final int YIELD_GRANT = 13;
     /**

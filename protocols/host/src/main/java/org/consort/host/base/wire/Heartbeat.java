@@ -10,7 +10,7 @@ import org.consort.spi.MalformedException;
  * @param copy has a side if and only if the sender is a member
  * @param receiverIsMember whether the receiver is in the sender's view
  * @param receiversNumber number of the view that the receiver was in when the sender last heard from it; 0 if it has
- *     not heard from it on this line
+ *     not heard from it on this timeline
  * @param receiversDigest identifies, by the sender's history, all views up to that one; 0 if the sender does not know
  *     it
  * @param log the status of the sender's log
@@ -27,8 +27,8 @@ public record Heartbeat(
     /** The heartbeat of a node that is not a member. */
     public static final Heartbeat OF_JOINER = new Heartbeat(StateCopy.NONE, false, 0, 0, LogStatus.UNWRITTEN, 0);
 
-    public long line() {
-        return copy.line();
+    public long timeline() {
+        return copy.timeline();
     }
 
     /** The number of the sender's view. */

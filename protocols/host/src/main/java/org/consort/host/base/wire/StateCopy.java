@@ -9,28 +9,28 @@ import org.consort.spi.ByteWriter;
  * What a node has of its group's state. Join requests and responses, heartbeats, and offers for a forced change all
  * describe it with this record.
  *
- * @param line for a durable copy, the ID of its group: only founding, restoring and forcing give such a group another
- *     line
+ * @param timeline for a durable copy, the ID of its group: only bootstrapping, restoring and forcing give such a group
+ *     another timeline
  * @param index the last entry that the node has applied. A retained copy that defers to another one gives that one's
  *     index
  * @param tail how much its protocol holds after that; see {@link org.consort.spi.protocol.UndeliveredTail#progress}
  * @param side present if the copy is to be compared with that of another side of a partition
  */
 public record StateCopy(
-        Kind kind, boolean isDurable, long line, long epoch, long index, List<Long> tail, Optional<Side> side) {
+        Kind kind, boolean isDurable, long timeline, long epoch, long index, List<Long> tail, Optional<Side> side) {
 
-    /** A node without state that does not found the group. */
+    /** A node without state that does not bootstrap the group. */
     public static final StateCopy NONE = new StateCopy(Kind.NONE, false, 0, 0, 0);
 
-    /** A node without state that founds the group if it does not exist. */
-    public static final StateCopy FOUNDER = new StateCopy(Kind.FOUNDER, false, 0, 0, 0);
+    /** A node without state that bootstraps the group if it does not exist. */
+    public static final StateCopy BOOTSTRAP_NODE = new StateCopy(Kind.BOOTSTRAP_NODE, false, 0, 0, 0);
 
     private static final int TAIL_LIMIT = 16;
 
     /** Where the copy is. */
     public enum Kind {
         NONE,
-        FOUNDER,
+        BOOTSTRAP_NODE,
         /** In the memory of a node that is not a member. */
         RETAINED,
         /** On the disk of a node that is not a member. */
@@ -56,12 +56,12 @@ public record StateCopy(
     }
 
     /** A copy without a tail or a side. */
-    public StateCopy(Kind kind, boolean isDurable, long line, long epoch, long index) {
-        this(kind, isDurable, line, epoch, index, List.of(), Optional.empty());
+    public StateCopy(Kind kind, boolean isDurable, long timeline, long epoch, long index) {
+        this(kind, isDurable, timeline, epoch, index, List.of(), Optional.empty());
     }
 
     public boolean exists() {
-        return kind != Kind.NONE && kind != Kind.FOUNDER;
+        return kind != Kind.NONE && kind != Kind.BOOTSTRAP_NODE;
     }
 
     /**
@@ -77,7 +77,7 @@ public record StateCopy(
     }
 
     public ByteWriter write(ByteWriter out) {
-        out.putByte(kind.ordinal()).putFlag(isDurable).putLong(line).putLong(epoch);
+        out.putByte(kind.ordinal()).putFlag(isDurable).putLong(timeline).putLong(epoch);
         out.putLong(index).putInt(tail.size());
         tail.forEach(out::putLong);
         out.putFlag(side.isPresent());

@@ -16,7 +16,7 @@ public final class ViewCodec {
 
     /** Appends a view. */
     public static void write(ByteWriter out, View view) {
-        out.putLong(view.line()).putLong(view.number()).putLong(view.index());
+        out.putLong(view.timeline()).putLong(view.number()).putLong(view.index());
         out.putByte(view.policy().ordinal()).putInt(view.nextOrdinal());
         texts(out, view.quorumOf());
         out.putInt(view.size());
@@ -29,7 +29,7 @@ public final class ViewCodec {
      * @throws MalformedException if it is malformed
      */
     public static View readView(ByteReader in) {
-        long line = in.getLong();
+        long timeline = in.getLong();
         long number = in.getLong();
         long index = in.getLong();
         View.Policy policy = in.getEnum(View.Policy.values());
@@ -39,7 +39,7 @@ public final class ViewCodec {
         if (members.isEmpty()) {
             throw new MalformedException("a view without members");
         }
-        return new View(line, number, index, policy, quorumOf, nextOrdinal, members);
+        return new View(timeline, number, index, policy, quorumOf, nextOrdinal, members);
     }
 
     /** Appends a member. */

@@ -50,10 +50,10 @@ import org.slf4j.LoggerFactory;
 /**
  * A stack change that an operator forces on a group whose protocol can't order anything any more. The member that
  * received the command asks all members that it can reach how much of the log they hold. The one with the longest log
- * delivers it, ends its epoch, and continues alone on a line that prevails over every line that was forced less often.
- * The others find that line and rejoin. For a durable group, that line is a new group ID: the others stop, and join
- * when an operator has moved their logs away. Only that one step, at one member, changes anything: whichever member
- * dies before it, the group is as it was. Group's thread.
+ * delivers it, ends its epoch, and continues alone on a timeline that prevails over every timeline that was forced less
+ * often. The others find that timeline and rejoin. For a durable group, that timeline is a new group ID: the others
+ * stop, and join when an operator has moved their logs away. Only that one step, at one member, changes anything:
+ * whichever member dies before it, the group is as it was. Group's thread.
  */
 public final class ForcedStackChange {
 
@@ -197,7 +197,7 @@ public final class ForcedStackChange {
         begun.untilNanos = context.now() + timeoutNanos();
         task = begun;
         begun.submissionsWait |= orderingWatchdog.hasStopped(context.now());
-        ByteWriter ask = new ForceFrame.Ask(begun.token, state.view().line(), begun.submissionsWait, begun.stack)
+        ByteWriter ask = new ForceFrame.Ask(begun.token, state.view().timeline(), begun.submissionsWait, begun.stack)
                 .write(new ByteWriter());
         for (Peer peer : peers.all()) {
             boolean asks = peer.isMember() || replicas.mayBeAhead(peer.id);
@@ -229,7 +229,7 @@ public final class ForcedStackChange {
         return new StateCopy(
                 kind(),
                 state.isDurable(),
-                state.view().line(),
+                state.view().timeline(),
                 state.epoch(),
                 state.lastIndex(),
                 tail.progress(),
@@ -242,12 +242,13 @@ public final class ForcedStackChange {
             return;
         }
         Task now = task;
-        if (frame instanceof ForceFrame.Ask ask && ask.line() == state.view().line()) {
+        if (frame instanceof ForceFrame.Ask ask
+                && ask.timeline() == state.view().timeline()) {
             if (ask.hasStopped()) {
                 orderingWatchdog.waitElsewhere(context.now());
             }
             send(from.id, offer(ask.token(), ask.stack(), from.id));
-        } else if (frame instanceof Go go && go.line() == state.view().line()) {
+        } else if (frame instanceof Go go && go.timeline() == state.view().timeline()) {
             send(from.id, seal(go, from.id));
         } else if (now == null || now.token != frame.token()) {
             LOG.debug(
@@ -382,7 +383,7 @@ public final class ForcedStackChange {
         now.chosen = Optional.of(best);
         now.untilNanos = context.now() + 2 * timeoutNanos();
         List<String> compared = now.offers.keySet().stream().map(MemberId::name).toList();
-        Go go = new Go(now.token, state.view().line(), now.evenIfOrdering, now.isAutomatic, compared, now.stack);
+        Go go = new Go(now.token, state.view().timeline(), now.evenIfOrdering, now.isAutomatic, compared, now.stack);
         if (best.equals(context.self())) {
             conclude(now, seal(go, context.self()));
         } else {
@@ -393,8 +394,8 @@ public final class ForcedStackChange {
     /** Ends the epoch with the entries that this member holds, and continues alone. */
     private Done seal(Go go, MemberId by) {
         Optional<String> clash = refusal(go.stack(), by);
-        if (!go.isAutomatic() && View.forces(state.view().line()) == View.forces(~0L)) {
-            clash = Optional.of("the group was forced too often: found a new group");
+        if (!go.isAutomatic() && View.forces(state.view().timeline()) == View.forces(~0L)) {
+            clash = Optional.of("the group was forced too often: bootstrap a new group");
         } else if (state.isDiskFailing()
                 && state.stackOf(go.stack(), state.mainPath())
                         .filter(next -> !next.isInMemory())
@@ -410,13 +411,13 @@ public final class ForcedStackChange {
             return new Done(go.token(), 0, 0, 0, List.of(), why);
         }
         View before = state.view();
-        long line = state.newLine(go.isAutomatic());
-        int salvaged = membership.salvage(recovery.salvage(), line, recovery.isSeeking());
+        long timeline = state.newTimeline(go.isAutomatic());
+        int salvaged = membership.salvage(recovery.salvage(), timeline, recovery.isSeeking());
         long last = state.lastIndex();
         Set<String> names = new TreeSet<>();
         List.of(before, state.view()).forEach(view -> view.members().forEach(member -> names.add(member.name())));
         state.voters().ids().forEach(voter -> names.add(voter.name()));
-        View view = state.viewAlone(line);
+        View view = state.viewAlone(timeline);
         long epoch = state.epoch() + 1;
         stackChange.forget();
         if (recovery.hasLog()) {
@@ -428,13 +429,13 @@ public final class ForcedStackChange {
                 go,
                 context.name(),
                 context.self(),
-                Long.toHexString(view.line()),
+                Long.toHexString(view.timeline()),
                 epoch,
                 last,
                 salvaged,
                 before.members(),
                 go.stack());
-        Done done = new Done(go.token(), view.line(), epoch, last, List.copyOf(names), "");
+        Done done = new Done(go.token(), view.timeline(), epoch, last, List.copyOf(names), "");
         if (state.isDurable()) {
             // A node whose offer was lost may have more entries, and may still be ordering.
             peers.all().stream()
@@ -448,13 +449,13 @@ public final class ForcedStackChange {
         if (go.isAutomatic()) {
             LOG.warn(
                     "CONSORT-H304 group={} member={} the other nodes are back without the group's state, so"
-                            + " the group continues with what is left of it: line={} epoch={} index={} salvaged={}"
+                            + " the group continues with what is left of it: timeline={} epoch={} index={} salvaged={}"
                             + " previous={} stack=\"{}\"",
                     facts);
         } else {
             LOG.warn(
-                    "CONSORT-H302 group={} member={} FORCED line={} epoch={} index={} salvaged={} previous={}"
-                            + " stack=\"{}\": entries that only other members had are not in the new line",
+                    "CONSORT-H302 group={} member={} FORCED timeline={} epoch={} index={} salvaged={} previous={}"
+                            + " stack=\"{}\": entries that only other members had are not in the new timeline",
                     facts);
         }
     }
@@ -470,7 +471,8 @@ public final class ForcedStackChange {
                 missing.remove(id.name());
             }
         });
-        now.result = Optional.of(new StackChangeResult(done.epoch(), done.index(), done.line(), List.copyOf(missing)));
+        now.result =
+                Optional.of(new StackChangeResult(done.epoch(), done.index(), done.timeline(), List.copyOf(missing)));
         awaitSnapshot(now, now.result.get());
     }
 
@@ -479,7 +481,7 @@ public final class ForcedStackChange {
      * before that.
      */
     private void awaitSnapshot(Task now, StackChangeResult result) {
-        Optional<Activity> activity = replicas.activityOf(now.chosen.orElseThrow(), result.line());
+        Optional<Activity> activity = replicas.activityOf(now.chosen.orElseThrow(), result.timeline());
         if (!state.isDurable() || activity.equals(Optional.of(Activity.READY))) {
             finish(now, new Outcome.Done<>(Receipt.NONE, result));
         } else if (activity.equals(Optional.of(Activity.FAILING))) {

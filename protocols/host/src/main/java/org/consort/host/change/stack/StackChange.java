@@ -397,7 +397,7 @@ public final class StackChange implements MembershipListener {
         membership.beginEpoch(migrates ? Cause.MIGRATED : Cause.VOTED, nowNanos);
         Outcome<StackChangeResult> done = new Outcome.Done<>(
                 Receipt.NONE,
-                new StackChangeResult(epoch, lastIndex, state.view().line(), List.of()));
+                new StackChangeResult(epoch, lastIndex, state.view().timeline(), List.of()));
         if (state.isDurable() && !wasDurable) {
             unstored.put(change.token(), done);
         } else {

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Founds a group from the backup in this node's log directory. The group is new in all but its state: it has its own
- * line, and the configured stack and policy. {@link org.consort.host.durable.storage.LogStorage} deletes the file
- * afterwards. Group's thread.
+ * Bootstraps a group from the backup in this node's log directory. The group is new in all but its state: it has its
+ * own timeline, and the configured stack and policy. {@link org.consort.host.durable.storage.LogStorage} deletes the
+ * file afterwards. Group's thread.
  */
 public final class BackupRestore {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRestore.class);
@@ -41,8 +41,8 @@ public final class BackupRestore {
                 + " To join the running group, delete the file");
     }
 
-    /** Restores the models, and then founds the group. */
-    public void found() {
+    /** Restores the models, and then bootstraps the group. */
+    public void bootstrap() {
 
         context.explain("this node is restoring the state of its models from a backup");
 
@@ -73,9 +73,9 @@ public final class BackupRestore {
         }
         saved.replay(state::replay, state::replay);
         state.vote().forget();
-        long line = context.environment().timeBasedId();
-        // Revisions and fencing tokens continue from the time of the line.
-        if (View.startMillis(line) <= state.lineage().restartMillis()) {
+        long timeline = context.environment().timeBasedId();
+        // Revisions and fencing tokens continue from the time of the timeline.
+        if (View.startMillis(timeline) <= state.lineage().restartMillis()) {
             fail("revisions would repeat, because this machine's clock is too far behind. Correct it");
             return;
         }
@@ -83,13 +83,13 @@ public final class BackupRestore {
                 .filter(name -> !state.levels().has(name))
                 .toList();
         LOG.warn(
-                "CONSORT-H420 group={} is founded from a backup that ends at index {}, with stack \"{}\". The backup was {}{}",
+                "CONSORT-H420 group={} is bootstrapped from a backup that ends at index {}, with stack \"{}\". The backup was {}{}",
                 context.name(),
                 saved.lastIndex(),
                 state.namedStack(),
                 saved.label().orElseThrow().describe(),
                 absent.isEmpty() ? "" : ". These models are not in the backup, and start empty: " + absent);
-        membership.found(line, saved.lastIndex() + 1, state.view().nextOrdinal());
+        membership.bootstrap(timeline, saved.lastIndex() + 1, state.view().nextOrdinal());
         // A group without entries would yield to any other, and not count as the last copy of anything.
         state.lineage().applied();
     }

@@ -253,7 +253,8 @@ public final class StateRescue {
                 incomplete.isEmpty() ? "" : "the state, or the latest entries, of the models " + incomplete);
         String suffix = label.isPartial() ? ".partial" : "";
         Path directory = groupContext.environment().dataDirectory().path();
-        String name = "rescue-" + group + "-" + Long.toHexString(head.view().line()) + "-" + head.lastIndex() + suffix;
+        String name =
+                "rescue-" + group + "-" + Long.toHexString(head.view().timeline()) + "-" + head.lastIndex() + suffix;
         Path file = directory.resolve(name + ".backup");
         for (int number = 2; Files.exists(file); number++) {
             file = directory.resolve(name + "." + number + ".backup");

@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * other in this file:
  *
  * <ol>
- *   <li><b>Read</b> the files. Every member begins here. If there is no log, the node joins or founds the group.
+ *   <li><b>Read</b> the files. Every member begins here. If there is no log, the node joins or bootstraps the group.
  *   <li><b>Restore</b> the models from the snapshot, or take them over from the previous incarnation.
  *   <li><b>Resume</b> the protocol. It follows or campaigns among the {@link Replicas}.
  *   <li><b>Enter</b> the view, with an ordinary entry of the log.
@@ -172,13 +172,13 @@ public final class GroupRecovery implements MembershipListener {
                 context.name(),
                 context.self(),
                 storage.disk().where(),
-                Long.toHexString(last.view().line()),
+                Long.toHexString(last.view().timeline()),
                 last.epoch(),
                 last.lastIndex(),
                 log.files().bytes());
         logEpoch = last.epoch();
         isLogUnread = context.group().isLogUnreadable(last.stack().protocol());
-        boolean hasLaterCopy = retained.logFound(last.view().line(), last.epoch(), last.lastIndex());
+        boolean hasLaterCopy = retained.logFound(last.view().timeline(), last.epoch(), last.lastIndex());
         Optional<LocalSnapshot> own = retained.resumable().filter(copy -> hasLaterCopy);
         Consumer<Throwable> failed =
                 e -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e);
@@ -432,8 +432,8 @@ public final class GroupRecovery implements MembershipListener {
         boolean knowsAll = true;
         for (Member member : state.view().members()) {
             if (!member.name().equals(context.self().name())) {
-                PeerSummary peer =
-                        peers.lease(member.id(), state.mainPath(), state.addressOf(member), nowNanos + suspicionNanos);
+                PeerSummary peer = peers.keepUntil(
+                        member.id(), state.mainPath(), state.addressOf(member), nowNanos + suspicionNanos);
                 knowsAll &= peer.isGone()
                         || replicas.accepted()
                                 .anyMatch(other -> other.sender().name().equals(member.name()));
@@ -688,7 +688,7 @@ public final class GroupRecovery implements MembershipListener {
         return hasLog() && isLogUnread;
     }
 
-    /** True if this node is in no group but has the log of one, so that it must not found another. */
+    /** True if this node is in no group but has the log of one, so that it must not bootstrap another. */
     public boolean hasLog() {
         return context.phase() == Phase.RECOVERING || context.phase() == Phase.REPLACING;
     }

@@ -50,7 +50,7 @@ public final class Replicas {
 
     private static final String UNWRITTEN = ". One of them is not on disk yet, so don't move any log away now";
     private static final String OTHER_ID =
-            "the logs of %s and %s have different group IDs, %x and %x: that of %s was founded, restored or forced later";
+            "the logs of %s and %s have different group IDs, %x and %x: that of %s was bootstrapped, restored or forced later";
     private static final String OTHER_HISTORY =
             "the log of %s has committed entries that are not in the history of %s: a disk was copied, has lost data, or is too old to compare";
     private static final String NAMESAKE = "two nodes are running as %s, one of them at %s: a disk was copied";
@@ -144,7 +144,7 @@ public final class Replicas {
             return;
         }
         String address = state.addressOf(sender);
-        peers.lease(from, address.isEmpty() ? path : state.mainPath(), address, nowNanos + 2 * suspicionNanos);
+        peers.keepUntil(from, address.isEmpty() ? path : state.mainPath(), address, nowNanos + 2 * suspicionNanos);
         // Only one process can listen at an address.
         contacts.values()
                 .removeIf(other -> isNamesake(other.last.sender(), sender)
@@ -251,7 +251,7 @@ public final class Replicas {
 
     /** Whether the state in the models includes all committed entries of this node's log. */
     boolean isOwnLogIncluded() {
-        return state.view().line() == own.line()
+        return state.view().timeline() == own.timeline()
                 && state.lastIndex() >= own.index()
                 && state.lineage().termIdAt(own.index()) == termId;
     }
@@ -270,13 +270,13 @@ public final class Replicas {
     private Refusal refusal(LogAnnouncement other, boolean isNeeded) {
         String self = context.self().name();
         String name = other.sender().name();
-        long line = other.copy().line();
+        long timeline = other.copy().timeline();
         // Of two nodes, the one that is ahead can compare their histories, and knows which models the group has.
         boolean isAhead = !isFrozen && other.copy().index() <= state.lastIndex();
-        if (line != own().line()) {
-            String newer = View.startMillis(own.line()) > View.startMillis(line) ? self : name;
+        if (timeline != own().timeline()) {
+            String newer = View.startMillis(own.timeline()) > View.startMillis(timeline) ? self : name;
             boolean isUnwritten = activity().isUnwritten() || other.activity().isUnwritten();
-            String what = OTHER_ID.formatted(self, name, own.line(), line, newer);
+            String what = OTHER_ID.formatted(self, name, own.timeline(), timeline, newer);
             return new Refusal(Cause.OTHER_LOG, what + (isUnwritten ? UNWRITTEN : RUNBOOK));
         } else if (isAhead && state.lineage().termIdAt(other.copy().index()) != other.termId()) {
             return new Refusal(Cause.OTHER_LOG, OTHER_HISTORY.formatted(name, self) + RUNBOOK);
@@ -362,8 +362,8 @@ public final class Replicas {
     public Optional<String> otherRunningGroup() {
         return contacts.values().stream()
                 .map(contact -> contact.last)
-                .filter(other ->
-                        other.copy().line() != own().line() && other.copy().kind() == StateCopy.Kind.ACTIVE)
+                .filter(other -> other.copy().timeline() != own().timeline()
+                        && other.copy().kind() == StateCopy.Kind.ACTIVE)
                 .map(other -> other.sender().name())
                 .findFirst();
     }
@@ -371,11 +371,11 @@ public final class Replicas {
     /**
      * What a node, which may be this one, does with a log of this group ID. Empty if it has none, or is out of reach.
      */
-    public Optional<Activity> activityOf(MemberId node, long line) {
+    public Optional<Activity> activityOf(MemberId node, long timeline) {
         return node.equals(context.self())
                 ? Optional.of(activity())
                 : Optional.ofNullable(contacts.get(node))
-                        .filter(contact -> contact.last.copy().line() == line)
+                        .filter(contact -> contact.last.copy().timeline() == timeline)
                         .map(contact -> contact.last.activity());
     }
 
@@ -386,7 +386,7 @@ public final class Replicas {
     public boolean hears(MemberId from, long nowNanos) {
         boolean isHeard = heard.contains(from);
         if (isHeard) {
-            peers.renewLease(from, nowNanos + 2 * suspicionNanos);
+            peers.extend(from, nowNanos + 2 * suspicionNanos);
         }
         return isHeard;
     }
@@ -480,7 +480,7 @@ public final class Replicas {
         long frames = peers.find(id).map(PeerSummary::receivedFrames).orElse(contact.frames);
         if (frames != contact.frames && nowNanos - contact.announcedNanos < PATIENCE_FACTOR * suspicionNanos) {
             contact.heardNanos = nowNanos;
-            peers.renewLease(id, nowNanos + 2 * suspicionNanos);
+            peers.extend(id, nowNanos + 2 * suspicionNanos);
         }
         contact.frames = frames;
     }

@@ -31,11 +31,11 @@ public record EpochBoundary(long epoch, long lastIndex, ProtocolStack stack, Vie
 
     /**
      * Whether the records of this epoch can be appended to the log of the previous epoch. A forced change has a new
-     * line, because its state does not follow from that log.
+     * timeline, because its state does not follow from that log.
      */
     boolean continues(EpochBoundary previous) {
         return epoch == previous.epoch + 1
-                && view.line() == previous.view.line()
+                && view.timeline() == previous.view.timeline()
                 && stack.protocol().equals(previous.stack.protocol());
     }
 

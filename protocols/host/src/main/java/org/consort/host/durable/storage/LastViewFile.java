@@ -27,8 +27,8 @@ public final class LastViewFile {
     private static final Logger LOG = LoggerFactory.getLogger(LastViewFile.class);
     private static final String PREFIX = "view-";
     /**
-     * An empty file, which needs no space. It exists while the last view would keep this node from founding the group,
-     * and so shows that a view is missing.
+     * An empty file, which needs no space. It exists while the last view would keep this node from bootstrapping the
+     * group, and so shows that a view is missing.
      */
     private static final String MARK = "has-view";
 

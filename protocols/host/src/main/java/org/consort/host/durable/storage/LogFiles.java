@@ -17,7 +17,7 @@ import org.consort.host.base.runtime.Disk;
  */
 public final class LogFiles {
 
-    /** The backup from which a node without a log founds its group. */
+    /** The backup from which a node without a log bootstraps its group. */
     public static final String BACKUP = "backup";
 
     /** An empty file that is there if the group was forced to continue with another node's log. */

@@ -6,7 +6,7 @@ public enum End {
     LEFT,
     /** A view was formed without it. */
     EXCLUDED,
-    /** It yields to another line, which may lack some of its entries. */
+    /** It yields to another timeline, which may lack some of its entries. */
     DIVERGED,
     /** It can't continue as this incarnation, for example because a module is missing. */
     MUST_REJOIN,

@@ -101,7 +101,7 @@ public final class GroupStatus {
     private volatile Map<String, String> protocolStatistics = Map.of();
     private volatile OptionalLong warningDueNanos = OptionalLong.empty();
 
-    /** @param stack with which this node would found the group */
+    /** @param stack with which this node would bootstrap the group */
     public GroupStatus(String name, MemberId self, ProtocolStack stack, Callbacks callbacks, GroupCounters counters) {
         this.name = name;
         this.self = self;

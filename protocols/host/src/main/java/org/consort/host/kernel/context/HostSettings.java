@@ -20,10 +20,11 @@ import org.consort.spi.Settings;
  *
  * @param timing times, in nanoseconds
  * @param bounds sizes, in bytes
- * @param policy who may form the next view, for a founder
+ * @param policy who may form the next view, for a bootstrap node
  * @param staticMembers the configured set of {@link View.Policy#STATIC}
- * @param found when this node may found the group
- * @param foundQuorum how many nodes must have met before one founds the group, where seeds are looked up; else 0
+ * @param bootstrap when this node may bootstrap the group
+ * @param bootstrapQuorum how many nodes must have met before one bootstraps the group, where seeds are looked up; else
+ *     0
  * @param abstractions names of the group's models; empty for all that are installed
  * @param directInline whether direct messages are delivered on the group's thread
  * @param security what protects the group's links
@@ -33,8 +34,8 @@ public record HostSettings(
         Bounds bounds,
         View.Policy policy,
         List<String> staticMembers,
-        Found found,
-        int foundQuorum,
+        Bootstrap bootstrap,
+        int bootstrapQuorum,
         List<String> abstractions,
         boolean directInline,
         SecuritySettings security) {
@@ -62,7 +63,7 @@ public record HostSettings(
             "replace.limit.ms",
             "read.timeout.ms",
             "callback.stall.ms",
-            "inbox.limit.bytes",
+            "submission.limit.bytes",
             "message.limit.bytes",
             "callback.limit.bytes",
             "transfer.tail.limit.bytes",
@@ -73,15 +74,22 @@ public record HostSettings(
             "storage.segment.bytes",
             "policy",
             "static.members",
-            "found",
-            "found.delay.ms",
-            "found.quorum",
+            "bootstrap",
+            "bootstrap.delay.ms",
+            "bootstrap.quorum",
             "abstractions",
             "direct.inline",
             "workers");
 
-    /** When a node may found a group. */
-    public enum Found {
+    /** The former names of settings, with their present names. */
+    private static final Map<String, String> RENAMED = Map.of(
+            "found", "bootstrap",
+            "found.delay.ms", "bootstrap.delay.ms",
+            "found.quorum", "bootstrap.quorum",
+            "inbox.limit.bytes", "submission.limit.bytes");
+
+    /** When a node may bootstrap a group. */
+    public enum Bootstrap {
         /** If it is its own first seed, or has no seeds, and no other seed may have the group. */
         AUTO,
         /** Whenever no seed leads to the group, even if one is silent. */
@@ -97,7 +105,7 @@ public record HostSettings(
             long heartbeatNanos,
             long pauseLimitNanos,
             long joinRetryNanos,
-            long foundDelayNanos,
+            long bootstrapDelayNanos,
             long backoffNanos,
             long leaveGraceNanos,
             long leaveCheckpointNanos,
@@ -109,12 +117,12 @@ public record HostSettings(
         /**
          * The longest time between two ticks of an idle member. Leases rely on a heartbeat in each quarter of the
          * suspicion timeout. And it takes two ticks to miss the first seed, which has to be dialled before a new
-         * process there founds a second group. Statistics and reports of stalls need two ticks per second.
+         * process there bootstraps a second group. Statistics and reports of stalls need two ticks per second.
          */
         public long idleLimitNanos() {
             return Math.min(
                     Math.min(500 * MILLI, suspicionNanos / 5),
-                    foundDelayNanos > 0 ? foundDelayNanos * 2 / 5 : Long.MAX_VALUE);
+                    bootstrapDelayNanos > 0 ? bootstrapDelayNanos * 2 / 5 : Long.MAX_VALUE);
         }
     }
 
@@ -170,23 +178,29 @@ public record HostSettings(
                     + " group) or available (a Deployment with policy = last-survivor). See \"Deploy\" in"
                     + " docs/guide/spring.md");
         }
+        for (String key : own.keySet()) {
+            if (RENAMED.containsKey(key)) {
+                throw new IllegalArgumentException("group " + group.name() + ": the setting '" + key
+                        + "' was renamed. Use '" + RENAMED.get(key) + "' instead, with the same value");
+            }
+        }
         settings.allow(known);
         View.Policy policy = settings.choice("policy", View.Policy.MAJORITY);
         List<String> members = staticMembers(settings, group, policy);
-        Found found = settings.choice("found", Found.AUTO);
+        Bootstrap bootstrap = settings.choice("bootstrap", Bootstrap.AUTO);
         return new HostSettings(
                 timing(settings),
                 bounds(settings),
                 policy,
                 members,
-                found,
-                foundQuorum(settings, group, found),
+                bootstrap,
+                bootstrapQuorum(settings, group, bootstrap),
                 Settings.items(settings.text("abstractions", "")),
                 settings.flag("direct.inline", false),
                 security);
     }
 
-    /** A group keeps these names for its whole life, so a mistake must be caught before the group is founded. */
+    /** A group keeps these names for its whole life, so a mistake must be caught before the group is bootstrapped. */
     private static List<String> staticMembers(Settings settings, GroupSettings group, View.Policy policy) {
         List<String> names = Settings.items(settings.text("static.members", ""));
         if ((policy == View.Policy.STATIC) == names.isEmpty()) {
@@ -217,7 +231,8 @@ public record HostSettings(
                 || policy == view.policy() && Set.copyOf(staticMembers).equals(Set.copyOf(view.quorumOf()))) {
             return "";
         }
-        return "this node is configured with " + describe(policy, staticMembers) + ", but the group was founded with "
+        return "this node is configured with " + describe(policy, staticMembers)
+                + ", but the group was bootstrapped with "
                 + describe(view.policy(), view.quorumOf())
                 + ", and that can't be changed. Configure this node like the group, or see \"Policies\" in docs/reference/configuration.md";
     }
@@ -227,23 +242,23 @@ public record HostSettings(
                 + (names.isEmpty() ? "" : " and 'static.members = " + String.join(", ", names) + "'");
     }
 
-    private static int foundQuorum(Settings settings, GroupSettings group, Found found) {
-        int quorum = (int) settings.number("found.quorum", 0, 0, 256);
+    private static int bootstrapQuorum(Settings settings, GroupSettings group, Bootstrap bootstrap) {
+        int quorum = (int) settings.number("bootstrap.quorum", 0, 0, 256);
         Optional<String> fault = SeedSources.syntaxError(group.seeds());
-        boolean needed = SeedSources.looksUp(group.seeds()) && found == Found.AUTO;
+        boolean needed = SeedSources.looksUp(group.seeds()) && bootstrap == Bootstrap.AUTO;
         if (fault.isPresent()) {
             throw new IllegalArgumentException("group " + group.name() + ": " + fault.get());
         }
         if (needed && quorum == 0) {
             throw new IllegalArgumentException("group " + group.name()
-                    + ": with seeds that are looked up, there is no first seed to found the group; set"
-                    + " 'found.quorum' to the number of nodes that must meet before one of them founds it: more"
+                    + ": with seeds that are looked up, there is no first seed to bootstrap the group; set"
+                    + " 'bootstrap.quorum' to the number of nodes that must meet before one of them bootstraps it: more"
                     + " than half of all nodes that may start at the same time");
         }
         if (quorum > 0 && !needed) {
             throw new IllegalArgumentException("group " + group.name()
-                    + ": 'found.quorum' applies only to seeds that are looked up (dns:HOST:PORT, file:/PATH),"
-                    + " with found=auto; otherwise the first seed founds the group. Remove the setting");
+                    + ": 'bootstrap.quorum' applies only to seeds that are looked up (dns:HOST:PORT, file:/PATH),"
+                    + " with bootstrap=auto; otherwise the first seed bootstraps the group. Remove the setting");
         }
         return quorum;
     }
@@ -275,7 +290,7 @@ public record HostSettings(
                 heartbeat * MILLI,
                 settings.number("pause.limit.ms", 60_000, 0, 3_600_000) * MILLI,
                 settings.number("join.retry.ms", 200, 5, 60_000) * MILLI,
-                settings.number("found.delay.ms", 1_000, 0, 600_000) * MILLI,
+                settings.number("bootstrap.delay.ms", 1_000, 0, 600_000) * MILLI,
                 settings.number("damping.ms", 1_000, 0, 60_000) * MILLI,
                 settings.number("leave.grace.ms", 5_000, 0, 600_000) * MILLI,
                 settings.number("leave.checkpoint.ms", 10_000, 0, 600_000) * MILLI,
@@ -299,7 +314,7 @@ public record HostSettings(
 
     private static Bounds bounds(Settings settings) {
         return new Bounds(
-                new Limit(MemoryShare.OUTGOING, MIB, 8 * MIB).unlessSet(settings, "inbox.limit.bytes", 1024 * MIB),
+                new Limit(MemoryShare.OUTGOING, MIB, 8 * MIB).unlessSet(settings, "submission.limit.bytes", 1024 * MIB),
                 settings.number("message.limit.bytes", 64 * MIB, KIB, 256 * MIB),
                 new Limit(MemoryShare.CALLBACKS, 64 * KIB, 16 * MIB)
                         .unlessSet(settings, "callback.limit.bytes", 1024 * MIB),

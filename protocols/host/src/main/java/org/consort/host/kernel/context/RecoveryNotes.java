@@ -20,12 +20,12 @@ public final class RecoveryNotes {
 
     private volatile long logOpener;
     private static final int REPORTS_LIMIT = 4;
-    /** An hour, in the unit of line IDs. */
-    private static final long LINE_MARGIN = 3_600_000L << Short.SIZE;
+    /** An hour, in the unit of timeline IDs. */
+    private static final long TIMELINE_MARGIN = 3_600_000L << Short.SIZE;
 
     private final Deque<CrashReport> reports = new ArrayDeque<>();
     private long latestIncarnation;
-    private long lastLine;
+    private long lastTimeline;
     private volatile boolean hasBackup;
     private volatile boolean isLastViewLost;
     private volatile Set<String> others = Set.of();
@@ -39,26 +39,26 @@ public final class RecoveryNotes {
     }
 
     /**
-     * This node's files say that an incarnation was in this line last. A line from far beyond its time was drawn at
-     * random.
+     * This node's files say that an incarnation was in this timeline last. A timeline from far beyond its time was
+     * drawn at random.
      */
-    public void noteLine(long line, long incarnation) {
-        boolean isPlausible = View.startMillis(line) - View.startMillis(incarnation) < TimeUnit.DAYS.toMillis(30);
-        lastLine = isPlausible ? line : 0;
+    public void noteTimeline(long timeline, long incarnation) {
+        boolean isPlausible = View.startMillis(timeline) - View.startMillis(incarnation) < TimeUnit.DAYS.toMillis(30);
+        lastTimeline = isPlausible ? timeline : 0;
     }
 
     /**
-     * The line of a group that this node founds. Fencing tokens start from a line's time. So if the clock was set back
-     * to before the last line, the new one begins well after that line.
+     * The timeline of a group that this node bootstraps. Fencing tokens start from a timeline's time. So if the clock
+     * was set back to before the last timeline, the new one begins well after that timeline.
      */
-    public long foundingLine(long timeBasedId) {
-        long behindMillis = View.startMillis(lastLine) - View.startMillis(timeBasedId);
+    public long bootstrapTimeline(long timeBasedId) {
+        long behindMillis = View.startMillis(lastTimeline) - View.startMillis(timeBasedId);
         return behindMillis <= 0
                 ? timeBasedId
-                : View.siblingLine(0, timeBasedId + (behindMillis << Short.SIZE) + LINE_MARGIN);
+                : View.siblingTimeline(0, timeBasedId + (behindMillis << Short.SIZE) + TIMELINE_MARGIN);
     }
 
-    /** Whether an operator has left a backup on disk, from which this node is to found the group. */
+    /** Whether an operator has left a backup on disk, from which this node is to bootstrap the group. */
     public boolean hasBackup() {
         return hasBackup;
     }
@@ -106,8 +106,8 @@ public final class RecoveryNotes {
     }
 
     /**
-     * The nodes that may still have the group's state. This node must not found the group again until each of them has
-     * answered that it has none.
+     * The nodes that may still have the group's state. This node must not bootstrap the group again until each of them
+     * has answered that it has none.
      */
     public Set<String> others() {
         return others;

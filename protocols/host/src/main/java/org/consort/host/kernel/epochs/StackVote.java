@@ -46,7 +46,7 @@ public final class StackVote {
                                 m.properties()))
                         .toList();
                 return new View(
-                        view.line(),
+                        view.timeline(),
                         view.number(),
                         view.index(),
                         view.policy(),

@@ -9,9 +9,9 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * A fingerprint of a group's history: where it was founded, how much it has ordered, and which views it went through.
- * Two sides that a wrong proof of death has separated can have the same line and the same view number, and only the
- * fingerprint tells them apart. Replicated: equal at all members at one index, and part of every snapshot.
+ * A fingerprint of a group's history: where it was bootstrapped, how much it has ordered, and which views it went
+ * through. Two sides that a wrong proof of death has separated can have the same timeline and the same view number, and
+ * only the fingerprint tells them apart. Replicated: equal at all members at one index, and part of every snapshot.
  */
 public final class Lineage {
 
@@ -48,13 +48,13 @@ public final class Lineage {
         }
     }
 
-    /** The line of the view with which the group was founded. */
+    /** The timeline of the view with which the group was bootstrapped. */
     public long origin() {
         return origin;
     }
 
     /**
-     * The latest time at which the group was founded or {@linkplain View#restartsAfter restarted}. Revisions and
+     * The latest time at which the group was bootstrapped or {@linkplain View#restartsAfter restarted}. Revisions and
      * fencing tokens continue from it.
      */
     public long restartMillis() {
@@ -84,9 +84,9 @@ public final class Lineage {
         history = mix(mix(history + firstSeq) + ((long) origin << Integer.SIZE | count));
     }
 
-    /** The group was founded with this view. */
-    public void found(View view) {
-        origin = view.line();
+    /** The group was bootstrapped with this view. */
+    public void bootstrap(View view) {
+        origin = view.timeline();
         restartMillis = View.startMillis(origin);
         entries = 0;
         java.util.Arrays.fill(digests, UNKNOWN);
@@ -114,8 +114,8 @@ public final class Lineage {
         number = view.number();
         digests[(int) (number % KEPT)] = digest(last, view);
         history = digest(history, view);
-        if (view.restartsAfter(from.line())) {
-            restartMillis = Math.max(restartMillis, View.startMillis(view.line()));
+        if (view.restartsAfter(from.timeline())) {
+            restartMillis = Math.max(restartMillis, View.startMillis(view.timeline()));
         }
     }
 
@@ -128,7 +128,7 @@ public final class Lineage {
     }
 
     private static long digest(long last, View view) {
-        long digest = mix(last + view.line());
+        long digest = mix(last + view.timeline());
         digest = mix(digest + view.number());
         digest = mix(digest + view.index());
         for (Member member : view.members()) {

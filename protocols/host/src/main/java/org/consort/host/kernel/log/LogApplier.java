@@ -168,7 +168,7 @@ public final class LogApplier {
         lastIndex = index;
         models.levelsChanged(levels, levels::has);
         if (at.contains(self)) {
-            listeners.continueAfter(at.line(), index, callbacks);
+            listeners.continueAfter(at.timeline(), index, callbacks);
         }
         enter(at);
     }
@@ -179,8 +179,8 @@ public final class LogApplier {
         unfinished++;
         // The group may have lost entries, and then uses their indexes again: this member's own view is always new.
         if (next.contains(self) || !listeners.haveReceived(next.index())) {
-            listeners.continueAfter(view.orElse(next).line(), lastIndex, callbacks);
-            listeners.receivedUpTo(next.line(), next.index());
+            listeners.continueAfter(view.orElse(next).timeline(), lastIndex, callbacks);
+            listeners.receivedUpTo(next.timeline(), next.index());
         }
         lastIndex = next.index();
         lineage.install(view.orElse(next), next);
@@ -215,10 +215,10 @@ public final class LogApplier {
         }
         int row = duplicates.row(block.origin());
         InvariantViolation.check(row >= 0, "a block of ordinal %d, which is not in view %d", block.origin(), number());
-        long line = view.orElseThrow().line();
+        long timeline = view.orElseThrow().timeline();
         boolean isNew = atomic && !listeners.haveReceived(lastIndex + block.entries());
         if (isNew) {
-            listeners.continueAfter(line, Math.max(lastIndex, listeners.receivedIndex()), callbacks);
+            listeners.continueAfter(timeline, Math.max(lastIndex, listeners.receivedIndex()), callbacks);
         }
         String fault = Entries.fault(block.slab().bytes(), block.offset(), block.length(), block.entries());
         long seq = fault.isEmpty() ? Entries.seq(block.slab().bytes(), block.offset()) : 0;
@@ -236,7 +236,7 @@ public final class LogApplier {
         if (atomic) {
             lastIndex += block.entries();
             if (isNew) {
-                listeners.receivedUpTo(line, lastIndex);
+                listeners.receivedUpTo(timeline, lastIndex);
             }
             lineage.ordered(block.origin(), seq, block.entries());
         }

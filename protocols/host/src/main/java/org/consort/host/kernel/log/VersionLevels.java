@@ -83,8 +83,10 @@ public final class VersionLevels {
                 + "', which this node does not have: install it, and add it to the setting 'abstractions' if that is set";
     }
 
-    /** A new group starts at its founder's versions, except for the modules that it has restored from a backup. */
-    public void found(Map<String, WireVersion> installed) {
+    /**
+     * A new group starts at its bootstrap node's versions, except for the modules that it has restored from a backup.
+     */
+    public void bootstrap(Map<String, WireVersion> installed) {
         Map<String, WireVersion> first = new TreeMap<>(installed);
         first.putAll(levels);
         levels = Map.copyOf(first);
@@ -95,7 +97,7 @@ public final class VersionLevels {
         Map<String, WireVersion> kept = new TreeMap<>(levels);
         kept.keySet().retainAll(List.of(ModuleVersion.HOST.name(), model));
         VersionLevels part = new VersionLevels();
-        part.found(kept);
+        part.bootstrap(kept);
         return part;
     }
 

@@ -36,7 +36,7 @@ public final class Heartbeats implements MembershipListener {
         ASK_TO_YIELD,
         /** Allows the other one to yield. */
         GRANT_YIELD,
-        /** Suspects the other one, which is in its view but has continued on another line. */
+        /** Suspects the other one, which is in its view but has continued on another timeline. */
         SUSPECT
     }
 
@@ -124,7 +124,7 @@ public final class Heartbeats implements MembershipListener {
 
     private void reply(Peer peer, Heartbeat theirs, Reply reply, long nowNanos) {
         // Every reply contains the digest of that view.
-        peer.setView(theirs.line(), theirs.number());
+        peer.setView(theirs.timeline(), theirs.number());
         switch (reply) {
             case NONE -> {}
             case HEARTBEAT -> send(peer, nowNanos);
@@ -133,9 +133,10 @@ public final class Heartbeats implements MembershipListener {
                 sender.send(
                         peer.id,
                         FrameKind.YIELD_GRANT,
-                        to(peer).write(new ByteWriter().putLong(theirs.line())),
+                        to(peer).write(new ByteWriter().putLong(theirs.timeline())),
                         nowNanos);
-            case SUSPECT -> detector.complain(peer.id, "it continued on another line without this member", nowNanos);
+            case SUSPECT ->
+                detector.complain(peer.id, "it continued on another timeline without this member", nowNanos);
         }
     }
 
@@ -159,7 +160,7 @@ public final class Heartbeats implements MembershipListener {
             return Heartbeat.OF_JOINER;
         }
         View view = state.view();
-        long theirs = peer.viewLine() == view.line() ? peer.viewNumber() : 0;
+        long theirs = peer.viewTimeline() == view.timeline() ? peer.viewNumber() : 0;
         return new Heartbeat(
                 ownSide(),
                 view.contains(peer.id),
@@ -172,7 +173,7 @@ public final class Heartbeats implements MembershipListener {
     /** This member's state and its side of a possible partition, as its heartbeats report them. */
     public StateCopy ownSide() {
         View view = state.view();
-        // Members that this one suspects don't count when two lines compare their sizes.
+        // Members that this one suspects don't count when two timelines compare their sizes.
         long now = context.now();
         long gone = peers.members().stream()
                 .filter(member -> member.hasCrashed() || detector.suspects(member, now))
@@ -189,6 +190,7 @@ public final class Heartbeats implements MembershipListener {
                 view.oldest().ordinal());
         StateCopy own = state.describe();
         long epoch = storage.hasBegun() ? own.epoch() : own.epoch() - 1;
-        return new StateCopy(own.kind(), own.isDurable(), own.line(), epoch, own.index(), List.of(), Optional.of(side));
+        return new StateCopy(
+                own.kind(), own.isDurable(), own.timeline(), epoch, own.index(), List.of(), Optional.of(side));
     }
 }

@@ -72,19 +72,19 @@ public final class Membership {
 
     // ---- the first view
 
-    /** Founds the group. */
-    public void found() {
-        found(context.notes().foundingLine(context.environment().timeBasedId()), 1, 0);
+    /** Bootstraps the group. */
+    public void bootstrap() {
+        bootstrap(context.notes().bootstrapTimeline(context.environment().timeBasedId()), 1, 0);
     }
 
     /**
-     * Founds the group with the state that the models have. It must know neither this index nor this ordinal, nor any
-     * later one.
+     * Bootstraps the group with the state that the models have. It must know neither this index nor this ordinal, nor
+     * any later one.
      */
-    public void found(long line, long index, int ordinal) {
+    public void bootstrap(long timeline, long index, int ordinal) {
         Member self = context.introduction();
         View view = new View(
-                line,
+                timeline,
                 1,
                 index,
                 context.settings().policy(),
@@ -92,9 +92,13 @@ public final class Membership {
                 ordinal + 1,
                 List.of(new Member(ordinal, self.id(), self.addresses(), self.properties())));
         context.guard().validate(state.stack().factory(), state.stack().settings(), view);
-        LOG.info("group={} member={} founds line={}", context.name(), context.self(), Long.toHexString(line));
-        applier.lineage().found(view);
-        applier.levels().found(applier.models().versions());
+        LOG.info(
+                "group={} member={} bootstraps timeline={}",
+                context.name(),
+                context.self(),
+                Long.toHexString(timeline));
+        applier.lineage().bootstrap(view);
+        applier.levels().bootstrap(applier.models().versions());
         applier.begin(view, index);
         start(view, 1, false);
     }
@@ -166,15 +170,15 @@ public final class Membership {
      *
      * @param isForced whether an operator wants that; else no node is in the group any more
      */
-    public void continueAlone(long line, boolean isForced) {
+    public void continueAlone(long timeline, boolean isForced) {
         state.vote().forget();
         long last = state.lastIndex();
         View before = state.view();
-        View view = state.viewAlone(line);
+        View view = state.viewAlone(timeline);
         Object[] facts = {
             context.name(),
             context.self(),
-            Long.toHexString(view.line()),
+            Long.toHexString(view.timeline()),
             state.epoch() + 1,
             last,
             before.members(),
@@ -183,12 +187,12 @@ public final class Membership {
         if (isForced) {
             LOG.warn(
                     "CONSORT-H302 group={} member={} FORCED to continue with the state that this node had"
-                            + " retained: line={} epoch={} index={} previous={} stack=\"{}\"",
+                            + " retained: timeline={} epoch={} index={} previous={} stack=\"{}\"",
                     facts);
         } else {
             LOG.warn(
                     "CONSORT-H304 group={} member={} no node is in the group any more, so it continues with"
-                            + " the state that this node had retained: line={} epoch={} index={} previous={} stack=\"{}\"",
+                            + " the state that this node had retained: timeline={} epoch={} index={} previous={} stack=\"{}\"",
                     facts);
         }
         applier.install(view);
@@ -256,18 +260,18 @@ public final class Membership {
      * which was not decided. It can't enter that view and continue: then it stays in the one before, and blocks of
      * members that joined later can't be applied.
      *
-     * @param line the line on which this member continues. The held views are installed on it, because they may be
-     *     undecided: the old line may give their numbers to other views
+     * @param timeline the timeline on which this member continues. The held views are installed on it, because they may
+     *     be undecided: the old timeline may give their numbers to other views
      * @param isSeeking whether this node is recovering the group from its log, and so is in none of these views
      */
-    public int salvage(UndeliveredTail held, long line, boolean isSeeking) {
+    public int salvage(UndeliveredTail held, long timeline, boolean isSeeking) {
         long before = state.lastIndex();
         boolean follows = true;
         for (UndeliveredTail.Entry entry : held.entries()) {
             if (entry instanceof UndeliveredTail.Entered entered) {
                 follows &= isSeeking || entered.view().contains(context.self());
                 if (follows) {
-                    applier.install(onLine(line, entered.view()));
+                    applier.install(onTimeline(timeline, entered.view()));
                 }
             } else if (entry instanceof UndeliveredTail.Ordered ordered && applier.knows(ordered.block())) {
                 int next = ordered.block().level() == Delivery.ATOMIC ? 1 : 0;
@@ -278,9 +282,15 @@ public final class Membership {
         return (int) (state.lastIndex() - before);
     }
 
-    private static View onLine(long line, View view) {
+    private static View onTimeline(long timeline, View view) {
         return new View(
-                line, view.number(), view.index(), view.policy(), view.quorumOf(), view.nextOrdinal(), view.members());
+                timeline,
+                view.number(),
+                view.index(),
+                view.policy(),
+                view.quorumOf(),
+                view.nextOrdinal(),
+                view.members());
     }
 
     /** Ends the epoch without a vote, and continues alone with this stack in this view. */

@@ -40,13 +40,13 @@ public final class PeerLinks {
     }
 
     /** Stays connected to a node until this time. A member of the view keeps its current path. */
-    public PeerSummary lease(MemberId id, NetworkPath path, String address, long untilNanos) {
-        return PeerSummary.of(peers.lease(id, path, address, untilNanos));
+    public PeerSummary keepUntil(MemberId id, NetworkPath path, String address, long untilNanos) {
+        return PeerSummary.of(peers.keepUntil(id, path, address, untilNanos));
     }
 
     /** Stays connected at the known address. */
-    public void renewLease(MemberId id, long untilNanos) {
-        peers.lease(id, pathTo(id), "", untilNanos);
+    public void extend(MemberId id, long untilNanos) {
+        peers.keepUntil(id, pathTo(id), "", untilNanos);
     }
 
     /** See {@link FrameSender#send}. */

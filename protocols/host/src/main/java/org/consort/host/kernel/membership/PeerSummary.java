@@ -20,7 +20,7 @@ public record PeerSummary(
         boolean isGone,
         boolean isSuspected,
         boolean isAlive,
-        long viewLine,
+        long viewTimeline,
         long viewNumber,
         long receivedFrames,
         Optional<CrashReport> crashReport) {
@@ -35,7 +35,7 @@ public record PeerSummary(
                 peer.isGone(),
                 peer.isSuspected(),
                 peer.isAlive(),
-                peer.viewLine(),
+                peer.viewTimeline(),
                 peer.viewNumber(),
                 peer.receivedFrames(),
                 Optional.ofNullable(peer.crashReport()));

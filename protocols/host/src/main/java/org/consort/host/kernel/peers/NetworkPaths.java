@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>A migration from one path to another has these steps. The new channel opens and is linked beside the old one. At
  * the commit it becomes the main one. When all members have entered the new epoch, the links with them are closed on
  * the old path. When the old channel has released its last slab, the member moves to the new channel's thread. The old
- * channel stays open: joiners may know no other address, and a node that finds nobody there could found the group a
+ * channel stays open: joiners may know no other address, and a node that finds nobody there could bootstrap the group a
  * second time.
  */
 public final class NetworkPaths {

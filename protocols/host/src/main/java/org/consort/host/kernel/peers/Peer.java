@@ -16,11 +16,11 @@ public final class Peer {
 
     /** Why this member stays connected to the node. */
     private enum Role {
-        /** Only for its lease: it is joining, a sponsor, or a former member. */
+        /** Only for a limited time: it is joining, a sponsor, or a former member. */
         CONTACT,
         /** It is in the view. */
         MEMBER,
-        /** It has left the view, and is kept until it closes its link or its lease ends. */
+        /** It has left the view, and is kept until it closes its link or its time is up. */
         LEAVING,
         /** It was excluded without proof of its death, and may be alive on the other side of a partition. */
         DEPARTED
@@ -56,7 +56,7 @@ public final class Peer {
     private final Set<Fact> reported = EnumSet.noneOf(Fact.class);
     private Role role = Role.CONTACT;
     private boolean wasMember;
-    private long leaseUntilNanos = Long.MIN_VALUE;
+    private long keptUntilNanos = Long.MIN_VALUE;
     private NetworkPath path;
     private String address = "";
     private boolean isOutboundUp;
@@ -74,7 +74,7 @@ public final class Peer {
     private @Nullable CrashReport crashReport;
     private long ejectedFromNanos = Long.MAX_VALUE;
     private long epoch;
-    private long viewLine;
+    private long viewTimeline;
     private long viewNumber;
     private long slowUntilNanos = Long.MIN_VALUE;
     private boolean isAway;
@@ -95,7 +95,7 @@ public final class Peer {
     boolean leftView(long nowNanos, long graceNanos) {
         boolean hasFailed = isSuspected() || hasCrashed || disputedUntilNanos > nowNanos || isEjected();
         // The protocol's last frames to it, especially the one that excludes it, must still arrive.
-        lease(nowNanos + graceNanos);
+        keepUntil(nowNanos + graceNanos);
         role = isSuspected() && !hasCrashed ? Role.DEPARTED : Role.LEAVING;
         wasMember = true;
         slowUntilNanos = Long.MIN_VALUE;
@@ -103,15 +103,15 @@ public final class Peer {
         return hasFailed;
     }
 
-    /** This member was forced onto a new line. */
+    /** This member was forced onto a new timeline. */
     void leftBehind() {
         if (!isMember()) {
             role = hasCrashed ? Role.CONTACT : Role.DEPARTED;
         }
     }
 
-    void lease(long untilNanos) {
-        leaseUntilNanos = Math.max(leaseUntilNanos, untilNanos);
+    void keepUntil(long untilNanos) {
+        keptUntilNanos = Math.max(keptUntilNanos, untilNanos);
         if (role == Role.LEAVING) {
             role = Role.CONTACT;
         }
@@ -125,7 +125,7 @@ public final class Peer {
     }
 
     boolean isWanted(long nowNanos) {
-        return isMember() || hasDeparted() || leaseUntilNanos > nowNanos;
+        return isMember() || hasDeparted() || keptUntilNanos > nowNanos;
     }
 
     public boolean isMember() {
@@ -190,7 +190,7 @@ public final class Peer {
         isInboundUp = up;
         refusesConnections &= !up;
         if (role == Role.LEAVING && !up) {
-            leaseUntilNanos = Long.MIN_VALUE;
+            keptUntilNanos = Long.MIN_VALUE;
         }
     }
 
@@ -338,14 +338,14 @@ public final class Peer {
     }
 
     /** It has reported that it is in this view. */
-    public void setView(long line, long number) {
-        viewLine = line;
+    public void setView(long timeline, long number) {
+        viewTimeline = timeline;
         viewNumber = number;
     }
 
     /** 0 until it has reported a view. */
-    public long viewLine() {
-        return viewLine;
+    public long viewTimeline() {
+        return viewTimeline;
     }
 
     public long viewNumber() {

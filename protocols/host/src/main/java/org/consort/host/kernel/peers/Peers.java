@@ -88,10 +88,10 @@ public final class Peers {
     }
 
     /** Stays connected to a node over this path; a member of the view keeps its current path. */
-    public Peer lease(MemberId id, NetworkPath path, String address, long untilNanos) {
+    public Peer keepUntil(MemberId id, NetworkPath path, String address, long untilNanos) {
         Peer known = find(id);
         Peer peer = known != null && known.isMember() && known.path() != path ? known : newPeer(id, path, address);
-        peer.lease(untilNanos);
+        peer.keepUntil(untilNanos);
         return peer;
     }
 
@@ -122,8 +122,8 @@ public final class Peers {
     }
 
     /**
-     * After a forced change, all nodes outside of the view may be alive on the line that this member has left: stays
-     * connected to them.
+     * After a forced change, all nodes outside of the view may be alive on the timeline that this member has left:
+     * stays connected to them.
      */
     public void leaveBehind() {
         all.values().forEach(Peer::leftBehind);

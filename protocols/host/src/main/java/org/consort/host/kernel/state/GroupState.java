@@ -179,7 +179,8 @@ public final class GroupState implements GroupSnapshot.Source {
     /** Describes the state of this member, or of a node that has restarted from its log. */
     public StateCopy describe() {
         Kind kind = stalled().isEmpty() && excluded.isEmpty() ? Kind.ACTIVE : Kind.BLOCKED;
-        return new StateCopy(context.isJoining() ? Kind.LOG : kind, isDurable(), view().line(), epoch(), lastIndex());
+        return new StateCopy(
+                context.isJoining() ? Kind.LOG : kind, isDurable(), view().timeline(), epoch(), lastIndex());
     }
 
     /**
@@ -328,15 +329,18 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /**
-     * Generates a new line. If the group continues by itself, the line prevails over no other that was forced as often.
+     * Generates a new timeline. If the group continues by itself, the timeline prevails over no other that was forced
+     * as often.
      */
-    public long newLine(boolean isAutomatic) {
+    public long newTimeline(boolean isAutomatic) {
         long drawn = context.environment().timeBasedId();
-        return isAutomatic ? View.siblingLine(view().line(), drawn) : View.forcedLine(view().line(), drawn);
+        return isAutomatic
+                ? View.siblingTimeline(view().timeline(), drawn)
+                : View.forcedTimeline(view().timeline(), drawn);
     }
 
-    /** The next view, with this member alone, on the given line. */
-    public View viewAlone(long line) {
+    /** The next view, with this member alone, on the given timeline. */
+    public View viewAlone(long timeline) {
         View now = view();
         Member is = context.introduction();
         int rank = now.rankOf(context.self());
@@ -344,7 +348,7 @@ public final class GroupState implements GroupSnapshot.Source {
                 ? new Member(now.nextOrdinal(), is.id(), is.addresses(), is.properties())
                 : now.members().get(rank);
         return new View(
-                line,
+                timeline,
                 now.number() + 1,
                 lastIndex() + 1,
                 now.policy(),
@@ -370,7 +374,7 @@ public final class GroupState implements GroupSnapshot.Source {
         return validator.stack(named, mainPath());
     }
 
-    /** The stack that the group runs on, or would run on if this node founded it. */
+    /** The stack that the group runs on, or would run on if this node bootstrapped it. */
     public ResolvedStack stack() {
         return stack;
     }
@@ -409,7 +413,7 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Why this member could not be forced to continue alone with another stack; empty if it could. */
     public Optional<String> refusalToForce(ProtocolStack wanted) {
-        return validator.refusal(wanted, viewAlone(newLine(true)), stack, isDurable(), false);
+        return validator.refusal(wanted, viewAlone(newTimeline(true)), stack, isDurable(), false);
     }
 
     /** The stack as it would run here on this network path; empty if its protocol is not installed. */

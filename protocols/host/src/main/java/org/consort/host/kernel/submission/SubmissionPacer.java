@@ -24,7 +24,7 @@ public final class SubmissionPacer {
 
     private static final long LATER_NANOS = 60 * SECOND;
 
-    private final long leaseNanos;
+    private final long validNanos;
     private @Nullable MemberId sponsor;
     private long bytesPerSecond;
     private long untilNanos = Long.MIN_VALUE;
@@ -32,9 +32,9 @@ public final class SubmissionPacer {
     private long sinceNanos;
     private boolean isHolding;
 
-    /** @param leaseNanos for how long a request is valid */
-    public SubmissionPacer(long leaseNanos) {
-        this.leaseNanos = leaseNanos;
+    /** @param validNanos for how long a request is valid */
+    public SubmissionPacer(long validNanos) {
+        this.validNanos = validNanos;
     }
 
     /**
@@ -48,7 +48,7 @@ public final class SubmissionPacer {
         if (nowNanos >= untilNanos || from.equals(sponsor) || toBytesPerSecond < bytesPerSecond) {
             sponsor = from;
             bytesPerSecond = toBytesPerSecond;
-            untilNanos = toBytesPerSecond == Long.MAX_VALUE ? Long.MIN_VALUE : nowNanos + leaseNanos;
+            untilNanos = toBytesPerSecond == Long.MAX_VALUE ? Long.MIN_VALUE : nowNanos + validNanos;
         }
     }
 

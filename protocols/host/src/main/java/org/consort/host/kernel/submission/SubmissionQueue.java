@@ -154,7 +154,7 @@ public final class SubmissionQueue {
             if (isOverLimit(builder, future, length)) {
                 return busy(TIME_LIMIT);
             } else if (!builder.reserve(length, future instanceof Submission.OfOutcome)) {
-                return busy("inbox.limit.bytes");
+                return busy("submission.limit.bytes");
             }
             long now = builder.beginsBlock() ? clock.getAsLong() : 0;
             long seq = isCut

@@ -29,12 +29,12 @@ class SeedsTest {
     }
 
     @Test
-    void a_node_that_has_told_another_one_that_it_founds_nothing_waits_for_the_next_round() {
+    void a_node_that_has_told_another_one_that_it_bootstraps_nothing_waits_for_the_next_round() {
         seeds.configure(List.of("127.0.0.1:7800", "b:7800"), Map.of());
         seeds.newRound(0);
         seeds.refused("b:7800", ConnectFailure.SILENT, "no route");
         assertEquals(false, haveAllAnswered());
-        assertEquals(false, seeds.mayFound());
+        assertEquals(false, seeds.mayBootstrap());
 
         seeds.refused("b:7800", ConnectFailure.NOBODY, "");
         assertEquals(false, haveAllAnswered());
@@ -61,7 +61,7 @@ class SeedsTest {
         assertTrue(seeds.at("127.0.0.1:7800").isPresent());
     }
 
-    /** A pod with a wrong secret must not found an empty group and become ready. */
+    /** A pod with a wrong secret must not bootstrap an empty group and become ready. */
     @Test
     void last_survivor_gives_up_a_silent_address_but_not_a_node_that_denies_access() {
         assertEquals(Unheard.NOBODY, unheardUnderLastSurvivor(ConnectFailure.SILENT));

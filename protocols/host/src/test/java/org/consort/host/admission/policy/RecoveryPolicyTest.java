@@ -70,18 +70,18 @@ class RecoveryPolicyTest {
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        FOUNDER               | NONE                       |                 |                  | FOUND
-        FOUNDER               | NONE                       | c               |                  | WAIT
-        FOUNDER               | NONE                       | SILENT_SEED     |                  | WAIT
-        FOUNDER               | NONE                       | UNKNOWN_MEMBERS |                  | WAIT
-        FOUNDER               | NONE                       | LAST_VIEW_LOST  |                  | WAIT
-        FOUNDER               | NONE                       | c               | IF_BLOCKED       | FOUND
-        FOUNDER               | FOUNDER                    |                 |                  | JOIN
-        FOUNDER               | RETAINED                   |                 | IF_BLOCKED       | JOIN
-        FOUNDER               | LOG                        |                 | IF_BLOCKED       | JOIN
+        BOOTSTRAP_NODE               | NONE                       |                 |                  | BOOTSTRAP
+        BOOTSTRAP_NODE               | NONE                       | c               |                  | WAIT
+        BOOTSTRAP_NODE               | NONE                       | SILENT_SEED     |                  | WAIT
+        BOOTSTRAP_NODE               | NONE                       | UNKNOWN_MEMBERS |                  | WAIT
+        BOOTSTRAP_NODE               | NONE                       | LAST_VIEW_LOST  |                  | WAIT
+        BOOTSTRAP_NODE               | NONE                       | c               | IF_BLOCKED       | BOOTSTRAP
+        BOOTSTRAP_NODE               | BOOTSTRAP_NODE                    |                 |                  | JOIN
+        BOOTSTRAP_NODE               | RETAINED                   |                 | IF_BLOCKED       | JOIN
+        BOOTSTRAP_NODE               | LOG                        |                 | IF_BLOCKED       | JOIN
         NONE                  | NONE                       |                 |                  | WAIT
         NONE                  | BLOCKED                    | c               |                  | JOIN
-        RETAINED              | FOUNDER                    | SILENT_SEED     |                  | CONTINUE
+        RETAINED              | BOOTSTRAP_NODE                    | SILENT_SEED     |                  | CONTINUE
         RETAINED              | NONE                       | TOO_FEW_NODES   |                  | WAIT
         RETAINED              | NONE                       | c               |                  | WAIT
         RETAINED              | NONE                       | c               | IF_BLOCKED       | CONTINUE
@@ -108,9 +108,9 @@ class RecoveryPolicyTest {
         BLOCKED               | ACTIVE                     |                 | EVEN_IF_ORDERING | CONTINUE
         LOG                   | NONE                       |                 |                  | WAIT
         LOG                   | ACTIVE                     |                 |                  | JOIN
-        LOG                   | ACTIVE line=2              |                 |                  | REFUSE
+        LOG                   | ACTIVE timeline=2              |                 |                  | REFUSE
         LOG                   | ACTIVE forces=1            |                 |                  | REFUSE
-        LOG forces=1          | ACTIVE forces=1 line=2     |                 |                  | REFUSE
+        LOG forces=1          | ACTIVE forces=1 timeline=2     |                 |                  | REFUSE
         LOG forces=2          | ACTIVE forces=1            |                 |                  | REFUSE
         ACTIVE size=3 durable | BLOCKED size=1 forces=1    |                 |                  | REFUSE
         BLOCKED size=3        | ACTIVE size=1              |                 |                  | JOIN
@@ -138,7 +138,7 @@ class RecoveryPolicyTest {
     void at_most_one_of_three_nodes_starts_the_group_and_no_entry_is_discarded() {
         List<StateCopy> copies = Stream.of(
                         "NONE",
-                        "FOUNDER",
+                        "BOOTSTRAP_NODE",
                         "RETAINED",
                         "RETAINED index=3",
                         "LOG",
@@ -164,7 +164,7 @@ class RecoveryPolicyTest {
         int starters = 0;
         for (int node = 0; node < 3; node++) {
             Action action = decide(nodes, node, heard >> 2 * node & 3).action();
-            if (action == Action.FOUND || action == Action.CONTINUE) {
+            if (action == Action.BOOTSTRAP || action == Action.CONTINUE) {
                 starters++;
                 assertEquals(newest, nodes.get(node).index(), nodes::toString);
                 assertFalse(anyDurable, nodes::toString);
@@ -198,7 +198,7 @@ class RecoveryPolicyTest {
         StateCopy own = copy("RETAINED index=10");
         StateCopy longer = copy("RETAINED index=5 tail=2");
         for (int index : new int[] {4, 5, 6}) {
-            StateCopy hung = new StateCopy(Kind.RETAINED, false, own.line(), own.epoch(), index);
+            StateCopy hung = new StateCopy(Kind.RETAINED, false, own.timeline(), own.epoch(), index);
             assertEquals(
                     index <= 5,
                     RecoveryPolicy.longerLog(own, own.tail(), Map.of("a", longer, "c", hung))
@@ -233,12 +233,12 @@ class RecoveryPolicyTest {
     private static StateCopy copy(String text) {
         List<String> words = Arrays.asList(text.split("[ =]"));
         Kind kind = Kind.valueOf(words.get(0));
-        if (kind == Kind.NONE || kind == Kind.FOUNDER) {
-            return kind == Kind.NONE ? StateCopy.NONE : StateCopy.FOUNDER;
+        if (kind == Kind.NONE || kind == Kind.BOOTSTRAP_NODE) {
+            return kind == Kind.NONE ? StateCopy.NONE : StateCopy.BOOTSTRAP_NODE;
         }
-        long line = View.siblingLine(0, (long) value(words, "line") << 32);
+        long timeline = View.siblingTimeline(0, (long) value(words, "timeline") << 32);
         for (int i = 0; words.contains("forces") && i < value(words, "forces"); i++) {
-            line = View.forcedLine(line, (long) value(words, "line") << 32);
+            timeline = View.forcedTimeline(timeline, (long) value(words, "timeline") << 32);
         }
         StateCopy.Side side = new StateCopy.Side(
                 value(words, "origin"),
@@ -251,7 +251,7 @@ class RecoveryPolicyTest {
         return new StateCopy(
                 kind,
                 kind == Kind.LOG || words.contains("durable"),
-                line,
+                timeline,
                 value(words, "epoch"),
                 value(words, "index"),
                 List.of((long) value(words, "tail")),

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ListenersTest {
 
-    private static final long FIRST_LINE = 7;
+    private static final long FIRST_TIMELINE = 7;
 
     private final Listeners listeners = new Listeners();
 
@@ -66,7 +66,7 @@ class ListenersTest {
     }
 
     @Test
-    void the_next_index_of_another_line_is_a_gap() {
+    void the_next_index_of_another_timeline_is_a_gap() {
         List<String> gaps = new ArrayList<>();
         listeners.add(new GroupListener() {
             @Override
@@ -75,13 +75,13 @@ class ListenersTest {
             }
         });
         Callbacks callbacks = new Callbacks("orders", new CallbacksTest.CallingThread(), () -> 1 << 20);
-        listeners.continueAfter(FIRST_LINE, 1, callbacks);
-        listeners.receivedUpTo(FIRST_LINE, 10);
-        listeners.continueAfter(FIRST_LINE, 10, callbacks);
+        listeners.continueAfter(FIRST_TIMELINE, 1, callbacks);
+        listeners.receivedUpTo(FIRST_TIMELINE, 10);
+        listeners.continueAfter(FIRST_TIMELINE, 10, callbacks);
         assertEquals(List.of(), gaps);
 
-        listeners.continueAfter(FIRST_LINE + 1, 10, callbacks);
-        listeners.continueAfter(FIRST_LINE + 1, 4, callbacks);
+        listeners.continueAfter(FIRST_TIMELINE + 1, 10, callbacks);
+        listeners.continueAfter(FIRST_TIMELINE + 1, 4, callbacks);
 
         assertEquals(List.of("10 to 10", "10 to 4"), gaps);
     }

@@ -95,7 +95,7 @@ class LastViewFileTest {
         }
     }
 
-    /** Without it, the node could found another group. */
+    /** Without it, the node could bootstrap another group. */
     @Test
     void a_view_that_is_damaged_twice_is_no_missing_one() throws IOException {
         write(1);
@@ -124,7 +124,7 @@ class LastViewFileTest {
         assertEquals(Optional.empty(), LastViewFile.read(disk));
     }
 
-    /** Without the mark, the node could found another group. */
+    /** Without the mark, the node could bootstrap another group. */
     @Test
     void a_view_that_was_discarded_is_no_missing_one_unless_the_node_was_alone() throws IOException {
         LastViewFile file = new LastViewFile(disk);
@@ -137,7 +137,7 @@ class LastViewFileTest {
         assertEquals(Optional.empty(), LastViewFile.read(disk));
     }
 
-    /** The earlier view would allow the node to found the group. */
+    /** The earlier view would allow the node to bootstrap the group. */
     @Test
     void an_earlier_view_does_not_count_if_the_disk_has_no_inode_left_for_the_next() throws IOException {
         new LastViewFile(disk).write(new LastView(view(1).report(), List.of(), List.of(), Map.of()));

@@ -9,18 +9,18 @@ import org.junit.jupiter.api.Test;
 class SubmissionPacerTest {
 
     private static final long MILLI = 1_000_000;
-    private static final long LEASE_NANOS = 1_000 * MILLI;
+    private static final long VALID_NANOS = 1_000 * MILLI;
     private static final MemberId A = new MemberId("a", 1);
     private static final MemberId B = new MemberId("b", 1);
 
-    private final SubmissionPacer pacer = new SubmissionPacer(LEASE_NANOS);
+    private final SubmissionPacer pacer = new SubmissionPacer(VALID_NANOS);
 
     @Test
     void a_busy_member_submits_the_rate_at_short_intervals_until_the_request_expires() {
         pacer.limit(A, 1_000_000, 0);
         long bytes = 0;
         long now = 0;
-        while (now < LEASE_NANOS) {
+        while (now < VALID_NANOS) {
             int allowed = pacer.allowedBytes(now);
             if (allowed > 0) {
                 pacer.submitted(allowed, now);

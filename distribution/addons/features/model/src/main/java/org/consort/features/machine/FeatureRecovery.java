@@ -12,8 +12,8 @@ import org.consort.spi.model.StateMachineContext;
 
 /**
  * The first step of a member: if the group has lost its latest state and this node has newer features on disk, it
- * restores them. The founder does so, and so does any joiner that has seen a deployment that the founder missed. Until
- * that succeeds, the node keeps its disk unchanged and is not ready. Group's thread.
+ * restores them. The bootstrap node does so, and so does any joiner that has seen a deployment that the bootstrap node
+ * missed. Until that succeeds, the node keeps its disk unchanged and is not ready. Group's thread.
  */
 final class FeatureRecovery {
 

@@ -58,7 +58,7 @@ final class FeatureState {
      */
     private boolean restorable = true;
 
-    private long line;
+    private long timeline;
     /** The last view before which the group may have lost deployments. */
     private long restartIndex;
     /**
@@ -233,12 +233,12 @@ final class FeatureState {
     }
 
     void viewChanged(View next) {
-        if (next.restartsAfter(line)) {
+        if (next.restartsAfter(timeline)) {
             restorable = true;
             restartIndex = next.index();
-            restartMillis = View.startMillis(next.line());
+            restartMillis = View.startMillis(next.timeline());
         }
-        line = next.line();
+        timeline = next.timeline();
         view = next.members();
         statuses.keySet().stream()
                 .filter(member -> !next.contains(member))
@@ -344,7 +344,7 @@ final class FeatureState {
     Snapshot capture() {
         ByteWriter out = new ByteWriter();
         FeatureCodec.write(out, installed);
-        out.putFlag(restorable).putLong(line).putLong(restartIndex).putLong(restartMillis);
+        out.putFlag(restorable).putLong(timeline).putLong(restartIndex).putLong(restartMillis);
         out.putList(
                 statuses.values(),
                 (to, each) -> to.putId(each.member()).putLong(each.revision()).putText(each.problem()));
@@ -364,7 +364,7 @@ final class FeatureState {
         FeatureState read = new FeatureState();
         read.installed = FeatureCodec.read(in);
         read.restorable = in.getFlag();
-        read.line = in.getLong();
+        read.timeline = in.getLong();
         read.restartIndex = in.getCounter();
         read.restartMillis = in.getCounter();
         in.getList(Integer.MAX_VALUE, from -> new MemberStatus(from.getId(), from.getLong(), from.getText()))

@@ -238,7 +238,10 @@ final class Rollout {
         }
     }
 
-    /** Whether a remaining member has checked the change. A founder has nobody to ask when it restores its features. */
+    /**
+     * Whether a remaining member has checked the change. A bootstrap node has nobody to ask when it restores its
+     * features.
+     */
     private boolean isVerified() {
         if (proposal.action() == Action.RESTORE && participants.isEmpty()) {
             return true;

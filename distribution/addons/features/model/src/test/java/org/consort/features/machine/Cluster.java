@@ -51,8 +51,8 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         this(size, 0);
     }
 
-    Cluster(int size, long foundedMillis) {
-        super(size, foundedMillis);
+    Cluster(int size, long bootstrapMillis) {
+        super(size, bootstrapMillis);
         start();
     }
 

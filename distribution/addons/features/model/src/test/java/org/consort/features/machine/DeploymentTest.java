@@ -284,7 +284,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_founder_restores_its_features_and_a_joiner_with_newer_ones_replaces_them() {
+    void a_bootstrap_node_restores_its_features_and_a_joiner_with_newer_ones_replaces_them() {
         installOne();
         var older = cluster.node(0).disk;
         cluster.submit(update(TWO)).join();
@@ -317,7 +317,7 @@ class DeploymentTest {
 
         cluster = Cluster.ready(1);
         installOne();
-        cluster.changeLine();
+        cluster.changeTimeline();
         Node joiner = cluster.join();
         joiner.disk = newer;
         joiner.attach();
@@ -346,7 +346,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_founder_that_can_not_read_its_disk_does_not_suggest_a_change_that_would_be_refused() {
+    void a_bootstrap_node_that_can_not_read_its_disk_does_not_suggest_a_change_that_would_be_refused() {
         cluster = new Cluster(1);
         cluster.node(0).fails = "read"::equals;
         cluster.node(0).attach();

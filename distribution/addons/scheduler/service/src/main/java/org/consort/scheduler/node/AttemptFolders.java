@@ -134,7 +134,7 @@ record AttemptFolders(Path root) {
         if (known.filter(AttemptFolders::mayWantFiles).isPresent() && hasUnrecordedFiles(table, of(id, token))) {
             return true;
         } else if (last.isEmpty()) {
-            // A group that was founded again or restored may have lost the record of an attempt.
+            // A group that was bootstrapped again or restored may have lost the record of an attempt.
             return token < table.tokenBase()
                     && known.filter(later -> JobLifecycle.usedAttempts(later) > 0)
                             .isEmpty()

@@ -131,7 +131,7 @@ final class CheckpointTable {
 
     /**
      * Whether {@linkplain #isGarbage garbage} may be a job's last checkpoint, whose commit was lost when the group was
-     * founded again, restored or forced.
+     * bootstrapped again, restored or forced.
      */
     boolean isOrphaned(ArchiveId archive) {
         if (archive.token() >= database.tokenBase()) {

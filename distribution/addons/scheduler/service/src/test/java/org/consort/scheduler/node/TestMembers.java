@@ -50,7 +50,7 @@ final class TestMembers implements AutoCloseable {
             nodes.add(node);
             Group group = node.join(GroupSettings.named("work")
                     .seeds(seeds())
-                    .with("found.delay.ms", "0")
+                    .with("bootstrap.delay.ms", "0")
                     // On a busy machine, the first use of a cipher takes longer than the default allows.
                     .with("suspicion.timeout.ms", "20000")
                     .with("security.operators", operators));

@@ -17,15 +17,15 @@ import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One of three static members has founded a group. It can't know whether the others have an older one. */
-class FoundingTest {
+/** One of three static members has bootstrapped a group. It can't know whether the others have an older one. */
+class BootstrapTest {
 
     @RegisterExtension
     final ConsortExtension consort = ConsortExtension.withMembers(1)
             .settings(settings -> EtcdServer.durable(settings)
                     .with("policy", "static")
                     .with("static.members", "a,b,c")
-                    .with("found", "always"));
+                    .with("bootstrap", "always"));
 
     @Test
     void a_new_store_serves_clients_once_its_members_have_joined() throws Exception {

@@ -14,16 +14,16 @@ import org.consort.database.Transaction;
 /**
  * One grant of a {@link DistributedLock} or of leadership, with its fencing token. Thread-safe.
  *
- * <p>A lease is renewed automatically. It is lost when someone else releases its lock, when its member leaves or is
- * excluded, or when the group has not confirmed the membership for three quarters of {@code suspicion.timeout.ms} (1.5
- * s by default). So a member that is cut off usually gives up before another takes over. This is not guaranteed: a
- * thread can be paused right after it has checked {@link #isValid}. Only fencing makes a late write harmless.
+ * <p>A grant needs no renewal. It is lost when someone else releases its lock, when its member leaves or is excluded,
+ * or when the group has not confirmed the membership for three quarters of {@code suspicion.timeout.ms} (1.5 s by
+ * default). So a member that is cut off usually gives up before another takes over. This is not guaranteed: a thread
+ * can be paused right after it has checked {@link #isValid}. Only fencing makes a late write harmless.
  */
-public final class Lease {
+public final class Grant {
 
     private final Hold hold;
 
-    private Lease(Hold hold) {
+    private Grant(Hold hold) {
         this.hold = hold;
     }
 
@@ -54,7 +54,7 @@ public final class Lease {
     }
 
     /** Returns empty at the deadline. */
-    static Optional<Lease> acquire(Target target, Deadline deadline) {
+    static Optional<Grant> acquire(Target target, Deadline deadline) {
         Session session = target.table().session();
         // A request that waits is withdrawn at the deadline. With a short timeout, even a free lock would be missed.
         boolean waits = deadline.isInfinite();
@@ -68,7 +68,7 @@ public final class Lease {
             } else if (session.succeeded(outcome)) {
                 Optional<Hold> hold = session.hold(target, outcome.orThrow(), request, deadline.withGrace());
                 if (hold.isPresent()) {
-                    return hold.map(Lease::new);
+                    return hold.map(Grant::new);
                 }
             }
         } while (!(waits ? deadline : deadline.withGrace()).isOver());
@@ -84,7 +84,7 @@ public final class Lease {
      * with a smaller token than one that it has seen.
      *
      * <p>Tokens {@linkplain org.consort.database.Database#tokenBase keep rising} even if the group loses its state and
-     * is founded again.
+     * is bootstrapped again.
      */
     public long fencingToken() {
         return handle().token().index();
@@ -95,13 +95,13 @@ public final class Lease {
         return hold.handle();
     }
 
-    /** Whether the lease is neither released nor known to be lost. Once false, it stays false. Sends no message. */
+    /** Whether the grant is neither released nor known to be lost. Once false, it stays false. Sends no message. */
     public boolean isValid() {
         return hold.isValid();
     }
 
     /**
-     * Calls a listener once, with the reason, if the lease is lost or has been lost. It is not called after a normal
+     * Calls a listener once, with the reason, if the grant is lost or has been lost. It is not called after a normal
      * release. It may block, and does not wait behind the listeners of maps and topics.
      */
     public void onLost(Consumer<String> listener) {
@@ -110,6 +110,6 @@ public final class Lease {
 
     @Override
     public String toString() {
-        return "lease with token " + fencingToken();
+        return "grant with token " + fencingToken();
     }
 }
