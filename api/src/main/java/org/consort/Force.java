@@ -1,6 +1,6 @@
 package org.consort;
 
-/** When an operator may force a change of the stack; see {@link Group#changeStack(ProtocolStack, Force)}. */
+/** When an operator may force a change of the stack; see {@link GroupAdmin#changeStack(ProtocolStack, Force)}. */
 public enum Force {
     /** Force the change only if the protocol can no longer order messages at any reachable member. */
     IF_BLOCKED,

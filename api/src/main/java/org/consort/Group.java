@@ -1,6 +1,5 @@
 package org.consort;
 
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -8,9 +7,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.consort.spi.GroupSpi;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -340,36 +339,6 @@ public interface Group extends Messenger {
     CompletableFuture<Receipt> readPoint();
 
     /**
-     * How long ago this incarnation asked for the last {@linkplain #readPoint read point} that the group has confirmed;
-     * empty if there is none. It was a member then, or later, so this can be the basis of a lease. Unlike the future of
-     * a read point, it does not wait for the callback thread.
-     */
-    Optional<Duration> sinceConfirmed();
-
-    /**
-     * Writes a backup of all models, for {@code consort restore}. It contains everything that the group had
-     * acknowledged before this call. The group continues meanwhile. The backup is not encrypted, so give it only to
-     * operators.
-     *
-     * @param out written and flushed on a worker thread, and not closed. It may block
-     * @return the position of the last entry in the backup. Fails like {@link #readPoint}; with
-     *     {@link Outcome.Reason#BUSY} if this member is writing another backup, or lacks a part of the state; and with
-     *     {@link Outcome.Reason#REFUSED} if the stream fails
-     */
-    CompletableFuture<Receipt> backup(OutputStream out);
-
-    /**
-     * Writes a backup of some parts of one model, for a reader who may not see the rest. After a restore, everything
-     * else is empty. The backup records that it is partial.
-     *
-     * @param parts for the model {@code database}, each is a table's name or {@code TABLE/KEY}. Parts that don't exist
-     *     are left out, as are locks
-     * @return as for {@link #backup(OutputStream)}. Also fails with {@link Outcome.Reason#REFUSED} if there is no such
-     *     model, or it has no parts
-     */
-    CompletableFuture<Receipt> backup(OutputStream out, String model, Set<String> parts);
-
-    /**
      * Registers a listener until the registration is closed. The listener first receives the current view and the last
      * reported state. After that the listener gets every event. It may get one view twice.
      */
@@ -389,94 +358,15 @@ public interface Group extends Messenger {
     /** The stack of the epoch that this node is in. Before the node is in the group, the stack that is configured. */
     ProtocolStack stack();
 
-    /**
-     * Changes the stack of the running group: to another protocol, other settings of the same protocol, or another
-     * transport. Every member must support the new stack, and over a new transport all members must be connected before
-     * anything changes. Otherwise nothing changes at any member. Submissions that were not ordered before the change
-     * are ordered once in the new epoch, and each sender's submissions stay in order. A change to durable storage
-     * completes when a majority of the voters has the state on disk.
-     *
-     * @return fails with {@link NotExecutedException} if nothing has changed, for example because a member can't run
-     *     the stack, and with {@link OutcomeUnknownException} if this node left the view before it knew the outcome
-     */
-    CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack);
+    /** The operations for operators: backups, changes of the stack and of the voters, and version levels. */
+    GroupAdmin admin();
 
-    /**
-     * Forces the group to continue with a stack when its protocol can no longer order messages, because too many
-     * members have crashed or can't be reached. The reachable member with the most complete log ends the epoch, and
-     * continues in a new epoch on a new {@linkplain View#timeline timeline}. The new timeline wins if it ever meets the
-     * old one. All other members save their state in rescue files and rejoin, even those that return later. <b>Entries
-     * that only unreachable members had are lost, even if they were acknowledged.</b> An operator must therefore make
-     * this decision, and it is logged.
-     *
-     * <p>For a durable group, the new timeline is a new group ID, and no log joins or yields to it. The other reachable
-     * nodes leave. They and the missing ones join when an operator has moved their logs away.
-     *
-     * <p>Nothing changes if a reachable member can't run the stack. The same applies if the protocol still orders
-     * submissions at a reachable member, unless {@code force} allows that.
-     *
-     * @return completes if the group continues, and a durable one has its new log on disk; fails as
-     *     {@link #changeStack(ProtocolStack)} does
-     */
-    CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack, Force force);
-
-    /**
-     * Changes the voters of a durable group in one step. Stops and failures never change them. A member without a vote
-     * is a <em>learner</em>: it has the whole state and serves requests, but no write waits for its disk. To give a
-     * voter's vote to its new disk, name it in both sets.
-     *
-     * @param remove names of voters, running or not. One that runs becomes a learner
-     * @param add names of members
-     * @return the voters, once the change is committed. Fails with {@link NotExecutedException} if the group is not
-     *     durable, a name is unknown, this node is no {@linkplain #isOperator operator}, or no majority of the old or
-     *     the new voters is reachable. Fails with {@link OutcomeUnknownException} if the change is not committed within
-     *     five suspicion timeouts, or another change comes first
-     */
-    CompletableFuture<List<VoterId>> changeVoters(Set<String> remove, Set<String> add);
-
-    /**
-     * Completes a rolling upgrade: raises the version level of each module to the installed version, which enables its
-     * new operations. Models that were installed after the group was bootstrapped are added to it, and start empty.
-     * <b>This can't be undone.</b> Nodes with an older version can then neither join the group nor read its logs. It is
-     * safe to repeat the call.
-     *
-     * @return the levels. Fails with {@link NotExecutedException} if the members run different versions or models, a
-     *     voter is missing, the view changes meanwhile, or this node is no {@linkplain #isOperator operator}; otherwise
-     *     like {@link #submit(ByteBuffer)}
-     */
-    CompletableFuture<List<VersionLevel>> raiseVersionLevels();
+    /** The operations for modules that build on a group, such as models and add-ons. */
+    @Provisional
+    GroupSpi spi();
 
     /** The group's counters, gauges and settings, sorted by name. */
     Map<String, String> statistics();
-
-    /**
-     * Whether this node had evidence that a recent member of this name had crashed, when the member left the view.
-     * False if it was only silent, and so may still be running; also if it has left gracefully, or if this node has not
-     * seen it go.
-     */
-    default boolean hasCrashed(String formerMember) {
-        return "died".equals(statistics().get("member." + formerMember + ".left"));
-    }
-
-    /**
-     * Whether this node's setting {@code security.operators} allows the member of this name to change the stack, and to
-     * have code run here.
-     */
-    boolean isOperator(String member);
-
-    /**
-     * Signs some content with each secret of this node. A record in the group's state that has any of these signatures
-     * was written by a node that knew a secret, even if strangers could write to the state at some time. A signature is
-     * valid only in a group of this name, and only while its secret is in the keyring, so a record that must outlast a
-     * change of the secret has to get the new signatures in time. Does not block.
-     *
-     * @param content should begin with its purpose, so that a signature can't be used for another purpose
-     * @return one HMAC-SHA256 in hexadecimal for each secret, in the order of the keyring; empty without secrets
-     */
-    List<String> sign(byte[] content);
-
-    /** This node's security level, and the level and secret that each of its links uses now. Does not block. */
-    SecurityStatus security();
 
     /**
      * Makes a graceful {@link #leave} wait until the registration is closed, but no longer than {@code leave.grace.ms}.

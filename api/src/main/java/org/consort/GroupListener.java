@@ -72,7 +72,7 @@ public interface GroupListener {
 
     /**
      * This node has given up state that the group may lack, for example because it was on the losing side of a
-     * partition. The state is on disk, in a rescue file. That is a {@linkplain Group#backup backup} of all models,
+     * partition. The state is on disk, in a rescue file. That is a {@linkplain GroupAdmin#backup backup} of all models,
      * unless its name has {@code .partial}. It has no messages that only listeners received.
      *
      * @param file the rescue file

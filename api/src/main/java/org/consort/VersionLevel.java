@@ -2,7 +2,7 @@ package org.consort;
 
 /**
  * Which operations of a module a group may use. A level is the minor number of a wire version. See
- * {@link Group#raiseVersionLevels}.
+ * {@link GroupAdmin#raiseVersionLevels}.
  *
  * @param module the name of a model, or {@code host}
  * @param level the group's level, or {@link #NONE}

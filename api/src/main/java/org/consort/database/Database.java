@@ -17,7 +17,7 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <p>Get it with {@code group.get(Database.class)}, or as an OSGi service with the property {@code consort.group}. The
  * object remains valid until the node leaves the group. Every write has a <em>revision</em>: the index of its log entry
- * plus {@link #tokenBase}. <em>Local</em> reads ({@link #get}, {@link #snapshot}, {@link #snapshotAt}) see this
+ * plus a base that rises when the group is bootstrapped or forced. <em>Local</em> reads ({@link #get}, {@link #snapshot}, {@link #snapshotAt}) see this
  * member's replica, which may lag behind. <em>Linearizable</em> reads ({@link #read}, {@link #linearizableSnapshot})
  * see everything that was acknowledged anywhere before the call.
  *
@@ -98,21 +98,6 @@ public interface Database {
     CompletableFuture<CommitResult> submit(Transaction transaction);
 
     /**
-     * As {@link #submit}, but a large result shares its rows with the database instead of copying them, so many such
-     * transactions can be in progress. If the database's bundle is updated meanwhile, such a result is lost, and the
-     * outcome is reported as unknown.
-     */
-    CompletableFuture<CommitResult> submitShared(Transaction transaction);
-
-    /**
-     * As {@link #submitShared}, for a transaction that reads or deletes large ranges. It may return any amount of data,
-     * and its ranges may cover all rows of the database three times. The group applies nothing else meanwhile, which
-     * takes about a second for a million rows. The result keeps its rows in memory even if they are deleted, so submit
-     * only one such transaction at a time.
-     */
-    CompletableFuture<CommitResult> submitLarge(Transaction transaction);
-
-    /**
      * Runs an optimistic transaction, whose body can read before it decides what to write. The body reads one revision,
      * which contains everything that was acknowledged anywhere before the call. The commit checks that what the body
      * has read has not changed. After a conflict, the transaction waits up to about a minute for other transactions on
@@ -158,14 +143,6 @@ public interface Database {
     CompletableFuture<LockHandle> acquirePermit(String table, Key key, int permits, Optional<Duration> timeout);
 
     /**
-     * Requests a <em>turn</em>: an advisory lock with which optimistic writers queue after a conflict. It blocks only
-     * other turns, and, if it is exclusive, {@link #transact(TransactionContext.Body)} and
-     * {@link Transaction.Builder#ifNoTurn}. Otherwise it works like a {@link #lock}, but {@link #locks} does not list
-     * it. Give it a lease.
-     */
-    CompletableFuture<LockHandle> acquireTurn(LockRequest request);
-
-    /**
      * Calls a listener on the callback thread when this member's replica shows that a lock is no longer held, for
      * whatever reason. If the registration stays open, an update of the model's bundle repeats the call.
      *
@@ -178,14 +155,6 @@ public interface Database {
      * replica at the moment.
      */
     boolean isHeld(LockHandle handle);
-
-    /**
-     * The number that is added to a log position to make a revision or a fencing token. It is 4,096 times the time in
-     * milliseconds at which the group was bootstrapped or last forced. So both keep rising even if the group loses its
-     * state, unless the next bootstrap node's clock is behind by about the old group's age. Returns 0 before this node
-     * has joined.
-     */
-    long tokenBase();
 
     /**
      * Releases the locks of one request. Rejected with {@link DatabaseError#STALE_TOKEN} if they are no longer held.

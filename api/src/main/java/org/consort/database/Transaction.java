@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.consort.Provisional;
 
 /**
  * A transaction whose reads and writes are known before it begins. It is one log entry, and every member executes it
@@ -27,7 +28,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
     public static final int MAX_DEPTH = 64;
 
     /**
-     * Maximum number of rows in all ranges that a transaction deletes, scans or compares. {@link Database#submitLarge}
+     * Maximum number of rows in all ranges that a transaction deletes, scans or compares. {@link ExtendedDatabase#submitLarge}
      * allows more.
      */
     public static final int MAX_RANGE_ROWS = 1 << 18;
@@ -146,9 +147,10 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         }
 
         /**
-         * Continues only if nobody holds an exclusive {@linkplain Database#acquireTurn turn} for the row. Otherwise the
+         * Continues only if nobody holds an exclusive {@linkplain ExtendedDatabase#acquireTurn turn} for the row. Otherwise the
          * transaction is rejected with {@link DatabaseError#LOCKED}. A turn for the whole table does not count.
          */
+        @Provisional
         public Builder ifNoTurn(String table, Key key) {
             return add(new TransactionStep.IfNoTurn(table, checked(key)));
         }

@@ -27,6 +27,7 @@ import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.View;
 import org.consort.database.Database;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.LockHandle;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
@@ -51,7 +52,7 @@ final class Session {
     private static final Map<Group, WeakReference<Session>> SESSIONS = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final Group group;
-    private final Database database;
+    private final ExtendedDatabase database;
     private final long leaseNanos;
     private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
     private final Map<Object, Deque<CompletableFuture<Void>>> queues = new ConcurrentHashMap<>();
@@ -66,7 +67,7 @@ final class Session {
 
     private Session(Group group) {
         this.group = group;
-        this.database = group.get(Database.class);
+        this.database = ExtendedDatabase.of(group.get(Database.class));
         this.lockQueues = new LockQueues(this::members);
         this.leaseNanos = group.status().suspicionTimeout().toNanos() / 4 * 3;
         this.confirmedNanos = new AtomicLong(System.nanoTime() - leaseNanos);
@@ -92,7 +93,7 @@ final class Session {
         return group;
     }
 
-    Database database() {
+    ExtendedDatabase database() {
         return database;
     }
 
@@ -310,7 +311,7 @@ final class Session {
         // Read first: a later incarnation may confirm its own membership.
         long silentNanos = System.nanoTime() - confirmedNanos.get();
         if (silentNanos >= leaseNanos) {
-            silentNanos = group.sinceConfirmed().map(Duration::toNanos).orElse(silentNanos);
+            silentNanos = group.spi().sinceConfirmed().map(Duration::toNanos).orElse(silentNanos);
         }
         Group.State state = group.state();
         if (!group.self().equals(member) || state == Group.State.LEFT || state == Group.State.JOINING) {

@@ -26,9 +26,9 @@ import org.consort.Registration;
 import org.consort.RejectedException;
 import org.consort.View;
 import org.consort.database.CommitResult;
-import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
@@ -82,7 +82,7 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         return bytes;
     }
 
-    Database database() {
+    ExtendedDatabase database() {
         return session.database();
     }
 

@@ -25,6 +25,7 @@ import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
@@ -114,7 +115,7 @@ class AsyncWritesTest {
     @Test
     void writes_that_wait_for_a_turn_keep_their_order_and_do_not_delay_other_keys() throws Exception {
         map.put("k", 0);
-        LockHandle turn = database.acquireTurn(LockRequest.exclusive("map.m", Key.of("k")))
+        LockHandle turn = ExtendedDatabase.of(database).acquireTurn(LockRequest.exclusive("map.m", Key.of("k")))
                 .join();
         List<CompletableFuture<Optional<Integer>>> waiting = new ArrayList<>();
         for (int i = 1; i <= 20; i++) {
@@ -208,7 +209,7 @@ class AsyncWritesTest {
     @Test
     void waiting_writes_fail_when_the_node_stops() {
         map.put("k", 0);
-        database.acquireTurn(LockRequest.exclusive("map.m", Key.of("k"))).join();
+        ExtendedDatabase.of(database).acquireTurn(LockRequest.exclusive("map.m", Key.of("k"))).join();
         var waiting = map.putAsync("k", 1);
 
         consort.kill("a");

@@ -26,6 +26,7 @@ import org.consort.OutcomeUnknownException;
 import org.consort.RejectedException;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
@@ -178,7 +179,7 @@ class BulkWritesTest {
     @Test
     void put_all_waits_for_the_turn_of_a_key() {
         map.put("10005", -1);
-        LockHandle turn = database.acquireTurn(LockRequest.exclusive("map.m", Key.of("10005")))
+        LockHandle turn = ExtendedDatabase.of(database).acquireTurn(LockRequest.exclusive("map.m", Key.of("10005")))
                 .join();
         Caller<?> writer = Caller.start(Executors.callable(() -> map.putAll(entries(10))));
         Caller.awaitRows(group, "map.m", 6);

@@ -255,7 +255,7 @@ class DistributedLockTest {
         Caller<Long> waiter = lockAndUnlock("c");
         Caller.awaitLocks(consort.group("a"), 2);
         consort.group("a")
-                .changeStack(
+                .admin().changeStack(
                         new ProtocolStack("quorum", consort.group("a").stack().transport(), Map.of()))
                 .join();
         long token = lock("b").fencingToken();

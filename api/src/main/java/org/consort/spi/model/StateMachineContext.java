@@ -113,7 +113,7 @@ public interface StateMachineContext {
      * is local, so the answer must not affect the replicated state directly: submit it as this member's vote.
      */
     default boolean isOperator(String member) {
-        return group().isOperator(member);
+        return group().spi().isOperator(member);
     }
 
     /** How much memory this model may use. */

@@ -154,7 +154,7 @@ public final class DemoMember implements GroupListener {
     }
 
     private void change(String protocol) {
-        Outcome.of(group.changeStack(ProtocolStack.of(protocol))).thenAccept(outcome -> link.send("stack " + outcome));
+        Outcome.of(group.admin().changeStack(ProtocolStack.of(protocol))).thenAccept(outcome -> link.send("stack " + outcome));
     }
 
     /**

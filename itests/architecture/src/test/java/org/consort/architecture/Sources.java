@@ -30,7 +30,7 @@ final class Sources {
     static final int COLLABORATORS = 10;
 
     /** The hot calls: a record there would be one more object for every frame. */
-    static final Set<String> WIDE_BY_DESIGN = Set.of("Protocol.frame", "FrameDispatcher.dispatch");
+    static final Set<String> WIDE_BY_DESIGN = Set.of("Protocol.onFrame", "FrameDispatcher.dispatch");
 
     private static final Set<String> ASSEMBLERS = Set.of("Parts");
 

@@ -77,7 +77,7 @@ final class ConsortApiAdapter implements ProductAdapter {
 
     @Override
     public void changeProtocol(String protocol) throws ExecutionException, InterruptedException {
-        group.changeStack(ProtocolStack.of(protocol)).get();
+        group.admin().changeStack(ProtocolStack.of(protocol)).get();
     }
 
     @Override

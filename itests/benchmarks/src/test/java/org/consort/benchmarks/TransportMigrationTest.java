@@ -108,7 +108,7 @@ class TransportMigrationTest {
         for (int i = 0; i < SWITCHES; i++) {
             ProtocolStack to = ProtocolStack.of("ring").over(i % 2 == 0 ? "fast" : "tcp");
             Outcome<StackChangeResult> outcome =
-                    Outcome.of(groups.get(i % 3).changeStack(to)).get(30, TimeUnit.SECONDS);
+                    Outcome.of(groups.get(i % 3).admin().changeStack(to)).get(30, TimeUnit.SECONDS);
             assertInstanceOf(Outcome.Done.class, outcome, outcome.toString());
             Await.until(
                     "all over " + to,
@@ -169,7 +169,7 @@ class TransportMigrationTest {
         String seed = groups.get(0).view().member("a").orElseThrow().addresses().get("tcp");
         ProtocolStack to = ProtocolStack.of("ring").over("fast");
         assertInstanceOf(
-                Outcome.Done.class, Outcome.of(groups.get(1).changeStack(to)).get(30, TimeUnit.SECONDS));
+                Outcome.Done.class, Outcome.of(groups.get(1).admin().changeStack(to)).get(30, TimeUnit.SECONDS));
         Group d = start("d", seed);
         d.joined().get(30, TimeUnit.SECONDS);
         assertEquals(to, d.stack());

@@ -117,7 +117,7 @@ class CallbackFuturesTest {
                         session.release(),
                         session.region("none").getAndAdd(NumberType.LONG, 0, 1L),
                         group.get(Services.class).ready("none"),
-                        group.changeStack(ProtocolStack.of("x".repeat(1 << 16))),
+                        group.admin().changeStack(ProtocolStack.of("x".repeat(1 << 16))),
                         ValueFuture.failed(Model.notJoined(group)))
                 .<CompletableFuture<?>>map(
                         done -> done.handle((value, failure) -> group).thenCompose(Group::readPoint))
@@ -150,7 +150,7 @@ class CallbackFuturesTest {
                 group.get(Database.class).transact(reads -> 1),
                 group.get(Control.class).compareHeads(),
                 group.get(Equilibrium.class).drop("none"),
-                group.changeStack(group.stack()));
+                group.admin().changeStack(group.stack()));
         saved.complete(true);
         for (CompletableFuture<?> future : futures) {
             assertRefusesToWait(future, "future " + futures.indexOf(future));

@@ -79,7 +79,7 @@ class FailedRequestsTest {
                         .errorCode());
         assertFalse(failure(NotExecutedException.class, group.get(Control.class).submit(Change.of("none", "")))
                 .isRetryable());
-        assertFalse(failure(NotExecutedException.class, group.changeStack(ProtocolStack.of("none")))
+        assertFalse(failure(NotExecutedException.class, group.admin().changeStack(ProtocolStack.of("none")))
                 .isRetryable());
     }
 
@@ -192,7 +192,7 @@ class FailedRequestsTest {
                 group.submit(ByteBuffer.allocate(1)),
                 group.submit(ByteBuffer.allocate(1), "id"),
                 group.readPoint(),
-                group.changeStack(group.stack()),
+                group.admin().changeStack(group.stack()),
                 control.submit(Change.of("note", "")),
                 control.compareHeads(),
                 database.put("t", KEY, new byte[1]),

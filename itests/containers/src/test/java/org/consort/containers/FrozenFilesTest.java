@@ -170,13 +170,13 @@ class FrozenFilesTest {
                 OutputStream backup = Files.newOutputStream(log.resolve("backup"))) {
             Group group = join(node);
             write(group, "snapshot");
-            group.backup(backup).join();
+            group.admin().backup(backup).join();
         }
         try (Node node = start(data)) {
             Group group = join(node);
             group.joined().join();
             // The log and the backup then span two epochs.
-            group.changeStack(group.stack().with("window.bytes", "65536")).join();
+            group.admin().changeStack(group.stack().with("window.bytes", "65536")).join();
             write(group, "entries");
         }
         try (Disk disk = new JvmDisk(log);

@@ -46,7 +46,7 @@ class NoDataDirectoryTest {
             Group group = a.join(GROUP);
             b.join(seededBy(group)).joined().join();
 
-            var change = group.changeStack(ProtocolStack.of("quorum").with("storage", "durable"));
+            var change = group.admin().changeStack(ProtocolStack.of("quorum").with("storage", "durable"));
 
             assertAdvises(assertThrows(CompletionException.class, change::join));
         }

@@ -66,7 +66,7 @@ class ProtocolHangTest {
         faulty.get(Database.class).create("before").join();
         other.get(Database.class).create("before").join();
 
-        faulty.changeStack(ProtocolStack.of("faulty"));
+        faulty.admin().changeStack(ProtocolStack.of("faulty"));
         await(
                 "the report",
                 () -> faulty.stateDetail().contains("hangs in protocol 'faulty' (class org.consort.testkit"));

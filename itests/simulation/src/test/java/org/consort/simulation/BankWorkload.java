@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.consort.Group;
 import org.consort.View;
 import org.consort.database.Database;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.KeyRange;
 import org.consort.database.RowEvent;
 import org.consort.database.Watch;
@@ -87,7 +88,7 @@ final class BankWorkload extends WrappedFactory {
                     @Override
                     public void viewChanged(View view) {
                         super.viewChanged(view);
-                        client.followBase(view.index(), api.tokenBase());
+                        client.followBase(view.index(), ExtendedDatabase.of(api).tokenBase());
                     }
                 };
             }

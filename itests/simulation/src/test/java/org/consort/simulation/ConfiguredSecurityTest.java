@@ -92,14 +92,14 @@ class ConfiguredSecurityTest {
         pass(5_000);
 
         for (SimMachine machine : List.of(a, b)) {
-            assertFalse(group(a).security().isProtected());
+            assertFalse(group(a).admin().security().isProtected());
             rules.configure(machine, ENCRYPTED);
             machine.execute(() -> ConsortNode.tightenSecurity(group(machine), rules.settings(machine, settings)));
             pass(2_000);
         }
 
-        assertTrue(group(a).security().isProtected());
-        assertTrue(group(b).security().isProtected());
+        assertTrue(group(a).admin().security().isProtected());
+        assertTrue(group(b).admin().security().isProtected());
     }
 
     private void start(Configuration configuration, SimMachine... machines) {

@@ -189,7 +189,7 @@ final class DurableScenario implements Application {
         return expect(
                 node,
                 "other voters",
-                group -> group.changeVoters(names(remove), names(add)),
+                group -> group.admin().changeVoters(names(remove), names(add)),
                 Outcome.Done.class::isInstance);
     }
 
@@ -197,7 +197,7 @@ final class DurableScenario implements Application {
         return expect(
                 node,
                 why,
-                group -> group.changeVoters(names(remove), names(add)),
+                group -> group.admin().changeVoters(names(remove), names(add)),
                 outcome -> outcome instanceof Outcome.NotExecuted
                         && outcome.toString().contains(why));
     }

@@ -139,7 +139,7 @@ class DurableStackChangeTest {
     void the_next_epoch_does_not_wait_for_a_follower_whose_disk_was_full_at_the_change() {
         withoutCompaction()
                 .then(new Fault.DiskFull("c", FOREVER), 100)
-                .expect("b", "another stack", group -> group.changeStack(DURABLE), Outcome::isDone)
+                .expect("b", "another stack", group -> group.admin().changeStack(DURABLE), Outcome::isDone)
                 .servesWithin("b", 500)
                 .check("b", process -> assertEquals(2, process.group().epoch()))
                 .run();

@@ -190,7 +190,7 @@ class FixedVotersTest {
                 .expect(
                         "a",
                         "no change",
-                        group -> group.changeVoters(Set.of("b"), Set.of()),
+                        group -> group.admin().changeVoters(Set.of("b"), Set.of()),
                         outcome -> !outcome.isDone())
                 .serves("a")
                 .hasVoters("a", "a b c")
@@ -223,7 +223,7 @@ class FixedVotersTest {
                 .expect(
                         "a",
                         "no result yet",
-                        group -> group.changeStack(quorum.with("storage", "durable"))
+                        group -> group.admin().changeStack(quorum.with("storage", "durable"))
                                 .thenAccept(change::complete),
                         outcome -> !outcome.isDone())
                 .serves("a")
@@ -240,7 +240,7 @@ class FixedVotersTest {
                 .expect(
                         "a",
                         "a refusal",
-                        group -> group.changeStack(quorum.with("storage", "durable")),
+                        group -> group.admin().changeStack(quorum.with("storage", "durable")),
                         outcome -> outcome.toString().contains("free some space"))
                 .serves("a")
                 .run();

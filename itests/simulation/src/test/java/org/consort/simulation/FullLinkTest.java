@@ -289,7 +289,7 @@ class FullLinkTest {
 
         void confirm() {
             group.readPoint();
-            group.sinceConfirmed()
+            group.spi().sinceConfirmed()
                     .ifPresent(time -> longestSilenceMillis = Math.max(longestSilenceMillis, time.toMillis()));
             later(100, this::confirm);
         }

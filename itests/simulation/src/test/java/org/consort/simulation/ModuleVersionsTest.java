@@ -71,7 +71,7 @@ class ModuleVersionsTest {
         bootstrap(a, b, c);
         finish(c.uninstall(RING, 1));
         awaitServing(a, b);
-        ask(a, group -> group.changeStack(ProtocolStack.of("quorum")));
+        ask(a, group -> group.admin().changeStack(ProtocolStack.of("quorum")));
         if (restarts) {
             c.kill(false);
             c.start(settings);
@@ -87,8 +87,8 @@ class ModuleVersionsTest {
         finish(c.uninstall(QUORUM, 1));
         await(() -> group(c).stateDetail().contains("waits for protocol 'quorum'"));
         awaitServing(a, b);
-        ask(a, group -> group.changeStack(DURABLE.with("storage", "memory")));
-        ask(a, group -> group.changeStack(ProtocolStack.of("ring")));
+        ask(a, group -> group.admin().changeStack(DURABLE.with("storage", "memory")));
+        ask(a, group -> group.admin().changeStack(ProtocolStack.of("ring")));
 
         awaitServing(a, b, c);
     }
@@ -128,7 +128,7 @@ class ModuleVersionsTest {
         bootstrap(a, b);
         long offsetNanos = offsetTenthsOfMillis * VirtualClock.MILLI / 10;
         site.clock().after(offsetNanos, () -> b.uninstall(DATABASE, 1));
-        a.execute(() -> group(a).changeStack(DURABLE));
+        a.execute(() -> group(a).admin().changeStack(DURABLE));
         pass(2_000);
 
         // This fails in a durable epoch whose second voter has no log.

@@ -362,7 +362,7 @@ final class OperatorRun {
         }
         ProtocolStack wanted = next;
         tell("to " + wanted);
-        ask(any(), group -> group.changeStack(wanted));
+        ask(any(), group -> group.admin().changeStack(wanted));
         heal();
         stack = group(any()).stack();
     }
@@ -394,7 +394,7 @@ final class OperatorRun {
     private void restore() {
         Set<String> promised = rules.promised();
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
-        ask(any(), group -> group.backup(backup)).orThrow();
+        ask(any(), group -> group.admin().backup(backup)).orThrow();
         pass(random.between(0, 500));
         excuseLosses();
         atOnce(roster, this::stop);
@@ -436,7 +436,7 @@ final class OperatorRun {
         pass(500);
         ProtocolStack same = stack;
         tell("forced: "
-                + ask(asked, group -> group.changeStack(same, Force.IF_BLOCKED)).orThrow());
+                + ask(asked, group -> group.admin().changeStack(same, Force.IF_BLOCKED)).orThrow());
         await(
                 "the forced group serves",
                 () -> remaining.stream().anyMatch(each -> group(each).state() == Group.State.ACTIVE));

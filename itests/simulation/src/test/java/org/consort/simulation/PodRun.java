@@ -311,7 +311,7 @@ final class PodRun {
         if (isConsistent()) {
             SimMachine pod = site.machine("shop-0");
             CompletableFuture<Outcome<?>> outcome = new CompletableFuture<>();
-            pod.execute(() -> Outcome.of(pod.group().orElseThrow().changeVoters(remove, add))
+            pod.execute(() -> Outcome.of(pod.group().orElseThrow().admin().changeVoters(remove, add))
                     .thenAccept(outcome::complete));
             await("the voters change", outcome::isDone);
             outcome.join().orThrow();

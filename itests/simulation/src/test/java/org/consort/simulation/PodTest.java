@@ -123,7 +123,7 @@ class PodTest {
                 group("a").stateDetail().contains("the Actuator endpoint"),
                 group("a").stateDetail());
 
-        ask("a", group -> group.changeStack(group.stack(), Force.IF_BLOCKED)).orThrow();
+        ask("a", group -> group.admin().changeStack(group.stack(), Force.IF_BLOCKED)).orThrow();
         pass(10);
         assertTogether("a", "d", "e");
         assertEquals(
@@ -159,7 +159,7 @@ class PodTest {
         String detail = group("shop-0").stateDetail();
         assertTrue(detail.matches(".*too few of the voters .*force the group.*"), detail);
 
-        ask("shop-2", group -> group.changeStack(group.stack(), Force.IF_BLOCKED))
+        ask("shop-2", group -> group.admin().changeStack(group.stack(), Force.IF_BLOCKED))
                 .orThrow();
         pass(10);
         assertTogether("shop-0", "shop-1", "shop-2");

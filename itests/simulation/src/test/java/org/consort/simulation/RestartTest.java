@@ -439,7 +439,7 @@ class RestartTest {
                 .then(new Fault.Join("d"), 1)
                 .kill(behind)
                 .pause(500)
-                .check(node(seed + 1), process -> process.group().changeVoters(Set.of(), Set.of("d")))
+                .check(node(seed + 1), process -> process.group().admin().changeVoters(Set.of(), Set.of("d")))
                 .then(new Fault.Join(behind), random.between(1, 150));
         for (long more = random.between(1, 4); more > 0; more--) {
             String who = RandomSchedules.name(random.below(4));

@@ -170,7 +170,7 @@ final class SecurityRules implements SimSite.Wiretap {
     void check(SimMachine machine) {
         Configuration own = of(machine.name());
         Optional<String> found = violation.or(() -> machine.group().stream()
-                .flatMap(group -> group.security().links().stream())
+                .flatMap(group -> group.admin().security().links().stream())
                 .filter(link -> link.level().isWeakerThan(own.minimum())
                         || link.level() != SecurityLevel.NONE
                                 && recent(machine.name())

@@ -143,8 +143,8 @@ final class SecurityTasks {
         String secret = step.level() == SecurityLevel.NONE ? "" : step.secrets().get(0);
         return group.state() == Group.State.ACTIVE
                 && group.status().has(Group.Condition.Kind.SECURITY_TRANSITION) == (step.minimum() != step.level())
-                && group.security().secrets().equals(step.secrets())
-                && group.security().links().stream()
+                && group.admin().security().secrets().equals(step.secrets())
+                && group.admin().security().links().stream()
                         .allMatch(link ->
                                 link.level() == step.level() && link.secret().equals(secret));
     }

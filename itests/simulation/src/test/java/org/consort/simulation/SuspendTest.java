@@ -133,12 +133,12 @@ class SuspendTest {
         Path blocked = block(c);
         List<Runnable> repairs = List.of(site.cut(c, a), site.cut(c, b));
         pass(2_000);
-        c.execute(() -> group(c).changeStack(group(c).stack(), Force.IF_BLOCKED));
+        c.execute(() -> group(c).admin().changeStack(group(c).stack(), Force.IF_BLOCKED));
         pass(1_000);
         write(c, "c");
         // The side that was forced more often prevails.
         for (int i = 0; i < 2; i++) {
-            a.execute(() -> group(a).changeStack(group(a).stack(), Force.EVEN_IF_ORDERING));
+            a.execute(() -> group(a).admin().changeStack(group(a).stack(), Force.EVEN_IF_ORDERING));
             pass(2_000);
         }
         repairs.forEach(Runnable::run);

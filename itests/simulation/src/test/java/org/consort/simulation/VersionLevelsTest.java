@@ -286,11 +286,11 @@ class VersionLevelsTest {
         }
 
         Scenario tryToRaise(String node) {
-            return then(() -> group(node).raiseVersionLevels());
+            return then(() -> group(node).admin().raiseVersionLevels());
         }
 
         Scenario raise(String node, String answer) {
-            return expect(answer, () -> Outcome.of(group(node).raiseVersionLevels()));
+            return expect(answer, () -> Outcome.of(group(node).admin().raiseVersionLevels()));
         }
 
         Scenario submit(String node, int operation, String answer) {

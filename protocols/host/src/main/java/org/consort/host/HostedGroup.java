@@ -22,6 +22,7 @@ import org.consort.DirectMessage;
 import org.consort.Force;
 import org.consort.Group;
 import org.consort.Group.State;
+import org.consort.GroupAdmin;
 import org.consort.GroupListener;
 import org.consort.GroupSettings;
 import org.consort.MemberId;
@@ -60,6 +61,7 @@ import org.consort.host.member.LocalMember;
 import org.consort.host.member.MemberChannelHandler;
 import org.consort.host.retained.RetainedState;
 import org.consort.spi.Blocking;
+import org.consort.spi.GroupSpi;
 import org.consort.spi.Settings;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.model.Model;
@@ -73,7 +75,7 @@ import org.slf4j.LoggerFactory;
  * The {@link Group} that users hold. It outlives the incarnations of this node's member. Any thread; what members
  * report comes from the group's thread.
  */
-final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owner {
+final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owner, GroupMessenger.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
 
@@ -422,6 +424,16 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     }
 
     @Override
+    public GroupAdmin admin() {
+        return this;
+    }
+
+    @Override
+    public GroupSpi spi() {
+        return this;
+    }
+
+    @Override
     public ProtocolStack stack() {
         return status.stack();
     }
@@ -627,6 +639,11 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     @Override
     public List<String> sign(byte[] content) {
         return groupContext.security().sign(content);
+    }
+
+    @Override
+    public boolean hasCrashed(String formerMember) {
+        return local().filter(member -> member.hasCrashed(formerMember)).isPresent();
     }
 
     @Override

@@ -251,7 +251,7 @@ class AddedModelTest {
             add("a");
         }
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
-        says(Outcome.of(cluster.group("a").backup(backup)), "Done");
+        says(Outcome.of(cluster.group("a").admin().backup(backup)), "Done");
         cluster.kill("a");
         Path folder = Path.of(cluster.network.environment("a").disk("orders").where());
         Files.write(Files.createDirectories(folder).resolve(LogFiles.BACKUP), backup.toByteArray());
@@ -288,7 +288,7 @@ class AddedModelTest {
     }
 
     private CompletableFuture<?> raise(String name) {
-        return Outcome.of(cluster.group(name).raiseVersionLevels());
+        return Outcome.of(cluster.group(name).admin().raiseVersionLevels());
     }
 
     private void says(CompletableFuture<?> outcome, String part) {

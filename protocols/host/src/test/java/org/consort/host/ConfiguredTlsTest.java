@@ -26,7 +26,7 @@ class ConfiguredTlsTest {
 
     private Outcome<StackChangeResult> moveTo(String transport) {
         CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(
-                cluster.group("a").changeStack(ProtocolStack.of("sequencer").over(transport)));
+                cluster.group("a").admin().changeStack(ProtocolStack.of("sequencer").over(transport)));
         cluster.network.await("an outcome", outcome::isDone);
         return outcome.join();
     }
@@ -87,7 +87,7 @@ class ConfiguredTlsTest {
         }
         assertInstanceOf(Outcome.Done.class, moveTo("fast"));
 
-        assertTrue(cluster.group("a").security().links().stream()
+        assertTrue(cluster.group("a").admin().security().links().stream()
                 .anyMatch(link -> link.transport().equals("fast")));
     }
 }

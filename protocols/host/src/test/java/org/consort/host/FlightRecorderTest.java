@@ -42,7 +42,7 @@ class FlightRecorderTest {
         cluster.startAll("a", "b", "c");
         ProtocolStack narrow = ProtocolStack.of("sequencer").with("window", "2");
         CompletableFuture<Outcome<StackChangeResult>> changed =
-                Outcome.of(cluster.group("a").changeStack(narrow));
+                Outcome.of(cluster.group("a").admin().changeStack(narrow));
         cluster.network.await("a change", changed::isDone);
         cluster.network.await(
                 "its pause",

@@ -231,7 +231,7 @@ class MemoryBudgetTest {
                     .memory()
                     .model(0, false)
                     .reportSnapshot(isFull ? 1L << 40 : 0);
-            var backup = cluster.group("a").backup(new ByteArrayOutputStream() {
+            var backup = cluster.group("a").admin().backup(new ByteArrayOutputStream() {
                 @Override
                 public void flush() {
                     cluster.network.run(61_000);

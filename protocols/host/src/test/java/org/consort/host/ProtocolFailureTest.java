@@ -75,7 +75,7 @@ class ProtocolFailureTest {
         cluster.submit("a", "before");
         fails = (node, method) -> method.matches(methods);
 
-        cluster.group("a").changeStack(FAULTY);
+        cluster.group("a").admin().changeStack(FAULTY);
 
         awaitFailure("a");
         assertContinuesWith("sequencer", "before");
@@ -86,7 +86,7 @@ class ProtocolFailureTest {
     void acknowledged_entries_survive_a_failure_under_load(int at) {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");
-        var changed = cluster.group("a").changeStack(FAULTY);
+        var changed = cluster.group("a").admin().changeStack(FAULTY);
         cluster.network.await("the change", changed::isDone);
         List<String> acknowledged = new ArrayList<>(cluster.history("a").entries);
         int[] calls = {at};
@@ -114,7 +114,7 @@ class ProtocolFailureTest {
         cluster.startAll("a");
         cluster.submit("a", "before");
         fails = (node, method) -> method.equals("checkpoint");
-        cluster.group("a").changeStack(FAULTY);
+        cluster.group("a").admin().changeStack(FAULTY);
         awaitFailure("a");
         cluster.start("b");
         cluster.start("c");
@@ -133,7 +133,7 @@ class ProtocolFailureTest {
         // The sponsor records the joiner at its first request, and would admit it at the next.
         cluster.network.run(41);
 
-        cluster.group("a").changeStack(FAULTY);
+        cluster.group("a").admin().changeStack(FAULTY);
         cluster.network.run(3_000);
 
         assertTrue(joiner.stateDetail().contains("needs a data directory"), joiner.stateDetail());
@@ -145,7 +145,7 @@ class ProtocolFailureTest {
     @ValueSource(ints = {0, 10_500})
     void the_state_survives_while_a_model_is_being_updated(int awayMillis) {
         cluster.startAll("a", "b", "c");
-        var changed = cluster.group("a").changeStack(FAULTY);
+        var changed = cluster.group("a").admin().changeStack(FAULTY);
         cluster.network.await("the change", changed::isDone);
         for (String name : List.of("a", "b", "c")) {
             cluster.submit("c", "before " + name);
@@ -174,10 +174,10 @@ class ProtocolFailureTest {
         Group a = cluster.group("a");
         cluster.install("a", AddedModelTest.LATE);
         ((HistoryModel.NodeModel) a.get(Object.class)).now().misreadsIn = "viewChanged";
-        cluster.network.await("the raise", a.raiseVersionLevels()::isDone);
+        cluster.network.await("the raise", a.admin().raiseVersionLevels()::isDone);
         cluster.network.await("the warning", () -> a.stateDetail().contains("'late' has not started"));
         fails = (node, method) -> method.equals("start");
-        a.changeStack(FAULTY);
+        a.admin().changeStack(FAULTY);
         cluster.network.await("advice", () -> a.stateDetail().contains("PROTOCOL --force"));
         assertTrue(force(SOUND).toString().contains("'late'"));
 
@@ -191,7 +191,7 @@ class ProtocolFailureTest {
     @ValueSource(booleans = {false, true})
     void a_broken_tail_does_not_cost_what_another_node_has_applied(boolean isBrokenAtBoth) {
         cluster.startAll("a", "b", "c");
-        cluster.network.await("the change", cluster.group("a").changeStack(FAULTY)::isDone);
+        cluster.network.await("the change", cluster.group("a").admin().changeStack(FAULTY)::isDone);
         cluster.submit("b", "before");
         cluster.network.cutBoth("at-a", "at-b");
         cluster.submit("c", "not at b");
@@ -262,7 +262,7 @@ class ProtocolFailureTest {
         assertRefused(FAULTY, "Update its bundle");
         fails = (node, method) -> false;
         cluster.groups.keySet().forEach(name -> cluster.install(name, new Faulty()));
-        var changed = cluster.group("a").changeStack(FAULTY);
+        var changed = cluster.group("a").admin().changeStack(FAULTY);
         cluster.network.await("the change", changed::isDone);
         assertContinuesWith("faulty", "before");
     }
@@ -292,7 +292,7 @@ class ProtocolFailureTest {
     }
 
     private void assertRefused(ProtocolStack stack, String why) {
-        var outcome = Outcome.of(cluster.group("a").changeStack(stack));
+        var outcome = Outcome.of(cluster.group("a").admin().changeStack(stack));
         cluster.network.await("an outcome", outcome::isDone);
         assertTrue(
                 assertInstanceOf(Outcome.NotExecuted.class, outcome.join())
@@ -302,7 +302,7 @@ class ProtocolFailureTest {
     }
 
     private Outcome<?> force(ProtocolStack stack) {
-        var outcome = Outcome.of(cluster.group("a").changeStack(stack, Force.IF_BLOCKED));
+        var outcome = Outcome.of(cluster.group("a").admin().changeStack(stack, Force.IF_BLOCKED));
         cluster.network.await("an outcome", outcome::isDone);
         return outcome.join();
     }

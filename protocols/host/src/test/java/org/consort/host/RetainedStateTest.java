@@ -40,7 +40,7 @@ class RetainedStateTest {
         assertTrue(b.stateDetail().matches(".*Bring the missing nodes back.*--force.*"), b.stateDetail());
         assertTrue(((HostedGroup) b).hasLastCopy());
 
-        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.changeStack(b.stack(), Force.IF_BLOCKED));
+        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.admin().changeStack(b.stack(), Force.IF_BLOCKED));
         cluster.network.await("an outcome", outcome::isDone);
         assertTrue(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
         cluster.awaitTogether("b");
@@ -63,7 +63,7 @@ class RetainedStateTest {
             cluster.network.run(delay);
 
             CompletableFuture<Outcome<StackChangeResult>> outcome =
-                    Outcome.of(c.changeStack(c.stack(), Force.IF_BLOCKED));
+                    Outcome.of(c.admin().changeStack(c.stack(), Force.IF_BLOCKED));
             cluster.network.await("an outcome", outcome::isDone);
             assertFalse(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
             cluster.awaitTogether("a", "b", "c");
@@ -124,7 +124,7 @@ class RetainedStateTest {
         TestCluster cluster = withStateRetainedAtC();
         Group c = cluster.group("c");
         cluster.network.await("c looks for others", () -> c.stateDetail().contains("--force"));
-        c.changeStack(c.stack(), Force.IF_BLOCKED);
+        c.admin().changeStack(c.stack(), Force.IF_BLOCKED);
         cluster.network.await("c restores", () -> c.stateDetail().contains("restoring"));
 
         cluster.history("c").misreadsIn = "viewChanged";
@@ -248,7 +248,7 @@ class RetainedStateTest {
 
     private static void force(TestCluster cluster, String name, Force how) {
         Group group = cluster.group(name);
-        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(group.changeStack(group.stack(), how));
+        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(group.admin().changeStack(group.stack(), how));
         cluster.network.await("an outcome", outcome::isDone);
         assertTrue(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
     }

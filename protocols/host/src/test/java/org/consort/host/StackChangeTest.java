@@ -52,7 +52,7 @@ class StackChangeTest {
 
     private Outcome<StackChangeResult> change(String at, ProtocolStack stack) {
         CompletableFuture<Outcome<StackChangeResult>> outcome =
-                Outcome.of(cluster.group(at).changeStack(stack));
+                Outcome.of(cluster.group(at).admin().changeStack(stack));
         cluster.network.await("an outcome", outcome::isDone);
         return outcome.join();
     }
@@ -72,7 +72,7 @@ class StackChangeTest {
             outcomes.add(cluster.history(at).add(at + i));
             if (i % 200 == 100) {
                 changes.add(Outcome.of(cluster.group(at)
-                        .changeStack(ProtocolStack.of("sequencer").with("window", String.valueOf(2 + i)))));
+                        .admin().changeStack(ProtocolStack.of("sequencer").with("window", String.valueOf(2 + i)))));
             }
             cluster.network.run(1);
         }
@@ -100,7 +100,7 @@ class StackChangeTest {
         cluster.network.run(afterHeartbeats);
         cluster.network.cut("at-c", "at-a");
         CompletableFuture<Outcome<StackChangeResult>> changed =
-                Outcome.of(cluster.group("b").changeStack(NARROW));
+                Outcome.of(cluster.group("b").admin().changeStack(NARROW));
         cluster.network.run(10);
         long from = cluster.network.nowNanos();
         CompletableFuture<Outcome<ByteBuffer>> outcome = cluster.history("b").add("behind the consent");
@@ -173,7 +173,7 @@ class StackChangeTest {
         cluster.startAll("a", "b");
         cluster.transport("b").pause();
         CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(
-                cluster.group("a").changeStack(ProtocolStack.of("other").with("most", "2")));
+                cluster.group("a").admin().changeStack(ProtocolStack.of("other").with("most", "2")));
         cluster.start("c");
         cluster.network.run(50);
         cluster.transport("b").resume();
@@ -231,7 +231,7 @@ class StackChangeTest {
             cluster.history("c").add("more");
             cluster.network.run(100);
         }
-        CompletableFuture<Outcome<StackChangeResult>> hangs = Outcome.of(c.changeStack(NARROW));
+        CompletableFuture<Outcome<StackChangeResult>> hangs = Outcome.of(c.admin().changeStack(NARROW));
         cluster.network.await("a report", () -> c.state() == Group.State.BLOCKED);
 
         assertTrue(
@@ -244,7 +244,7 @@ class StackChangeTest {
         assertEquals(Group.State.ACTIVE, cluster.group("b").state());
 
         CompletableFuture<Outcome<StackChangeResult>> forced =
-                Outcome.of(cluster.group(forcedAt).changeStack(NARROW, Force.IF_BLOCKED));
+                Outcome.of(cluster.group(forcedAt).admin().changeStack(NARROW, Force.IF_BLOCKED));
         cluster.network.await("an outcome", forced::isDone);
         assertInstanceOf(Outcome.Done.class, forced.join(), () -> String.valueOf(forced.join()));
         cluster.awaitTogether("a", "b", "c");
@@ -255,7 +255,7 @@ class StackChangeTest {
     @Test
     void who_is_in_no_view_is_told_so() {
         Group b = cluster.start("b");
-        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.changeStack(NARROW));
+        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.admin().changeStack(NARROW));
         cluster.network.await("an outcome", outcome::isDone);
         assertInstanceOf(Outcome.NotExecuted.class, outcome.join());
     }

@@ -185,7 +185,7 @@ class TransportBundleUpdateTest {
 
     private void moveTo(String transport) {
         Group a = cluster.group("a");
-        CompletableFuture<?> moved = a.changeStack(a.stack().over(transport));
+        CompletableFuture<?> moved = a.admin().changeStack(a.stack().over(transport));
         cluster.network.await("the move", moved::isDone);
         moved.join();
         cluster.network.run(1_000);

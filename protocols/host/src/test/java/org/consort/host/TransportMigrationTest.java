@@ -32,7 +32,7 @@ class TransportMigrationTest {
 
     private Outcome<StackChangeResult> change(String at, ProtocolStack stack) {
         CompletableFuture<Outcome<StackChangeResult>> outcome =
-                Outcome.of(cluster.group(at).changeStack(stack));
+                Outcome.of(cluster.group(at).admin().changeStack(stack));
         cluster.network.await("an outcome", outcome::isDone);
         return outcome.join();
     }
@@ -94,7 +94,7 @@ class TransportMigrationTest {
             String at = String.valueOf((char) ('a' + i % 3));
             outcomes.add(cluster.history(at).add(at + i));
             if (i % 500 == 100) {
-                changes.add(Outcome.of(cluster.group(at).changeStack(changes.size() % 2 == 0 ? OTHER : FIRST)));
+                changes.add(Outcome.of(cluster.group(at).admin().changeStack(changes.size() % 2 == 0 ? OTHER : FIRST)));
             }
             cluster.network.run(1);
         }
@@ -169,7 +169,7 @@ class TransportMigrationTest {
         runSlowly("c", 4);
         cluster.network.cutBoth("other-b", "other-c");
         CompletableFuture<Outcome<StackChangeResult>> change =
-                Outcome.of(cluster.group("a").changeStack(OTHER));
+                Outcome.of(cluster.group("a").admin().changeStack(OTHER));
         runSlowly("c", 4);
         assertFalse(change.isDone(), "others wait as long as they would before they suspect it");
         cluster.network.heal();
@@ -182,7 +182,7 @@ class TransportMigrationTest {
         cluster.startAll("a", "b", "c");
         cluster.network.cutBoth("other-b", "other-c");
         CompletableFuture<Outcome<StackChangeResult>> change =
-                Outcome.of(cluster.group("a").changeStack(OTHER));
+                Outcome.of(cluster.group("a").admin().changeStack(OTHER));
         cluster.network.run(2000);
         hold("a", "b", "c");
         cluster.network.run(10_000);
@@ -220,7 +220,7 @@ class TransportMigrationTest {
     void a_member_that_dies_in_the_middle_of_the_move_is_removed() {
         cluster.startAll("a", "b", "c");
         CompletableFuture<Outcome<StackChangeResult>> change =
-                Outcome.of(cluster.group("a").changeStack(OTHER));
+                Outcome.of(cluster.group("a").admin().changeStack(OTHER));
         cluster.network.await(
                 "links over the other transport",
                 () -> cluster.network.transports.containsKey("other-c")
@@ -270,7 +270,7 @@ class TransportMigrationTest {
     void a_joiner_that_comes_in_the_middle_of_the_move_gets_in() {
         cluster.startAll("a", "b");
         CompletableFuture<Outcome<StackChangeResult>> change =
-                Outcome.of(cluster.group("a").changeStack(OTHER));
+                Outcome.of(cluster.group("a").admin().changeStack(OTHER));
         cluster.start("c");
         cluster.network.await("an outcome", change::isDone);
         cluster.awaitTogether("a", "b", "c");

@@ -81,7 +81,7 @@ class VersionEntriesTest {
     }
 
     private String raise(String name) {
-        var outcome = Outcome.of(cluster.group(name).raiseVersionLevels());
+        var outcome = Outcome.of(cluster.group(name).admin().raiseVersionLevels());
         cluster.network.await("an outcome", outcome::isDone);
         return outcome.join().toString();
     }

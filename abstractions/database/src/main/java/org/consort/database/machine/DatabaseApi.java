@@ -20,6 +20,7 @@ import org.consort.Registration;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.LeaseInfo;
 import org.consort.database.LockHandle;
@@ -41,7 +42,7 @@ import org.consort.spi.model.Model;
  * The {@link Database} that users call, on any thread and across all incarnations of the member. It turns calls into
  * log entries, and responses into results.
  */
-final class DatabaseApi implements Database {
+final class DatabaseApi implements ExtendedDatabase {
 
     private static final DatabaseState NOTHING_YET = DatabaseState.empty();
 

@@ -71,7 +71,7 @@ final class LockTable {
         this.timeline = timeline;
     }
 
-    /** See {@link org.consort.database.Database#tokenBase}. Any thread. */
+    /** See {@link org.consort.database.ExtendedDatabase#tokenBase}. Any thread. */
     long tokenBase() {
         return tokenBase;
     }

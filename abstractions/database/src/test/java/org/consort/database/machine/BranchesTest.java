@@ -24,6 +24,7 @@ import org.consort.database.Comparison;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.RangeResult;
@@ -241,13 +242,13 @@ class BranchesTest {
 
         assertEquals(
                 all().rows(),
-                cluster.settled(database.submitLarge(scans.build()))
+                cluster.settled(ExtendedDatabase.of(database).submitLarge(scans.build()))
                         .ranges()
                         .get(0)
                         .rows());
         assertEquals(
                 Optional.of(DatabaseError.LIMIT),
-                cluster.settled(Outcome.of(database.submitLarge(
+                cluster.settled(Outcome.of(ExtendedDatabase.of(database).submitLarge(
                                 scans.delete(T, KeyRange.all()).build())))
                         .rejection());
     }

@@ -17,6 +17,7 @@ import org.consort.RejectedException;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
@@ -166,7 +167,7 @@ class CoordinationTest {
 
     @Test
     void tokens_jump_on_a_new_timeline_even_if_its_clock_is_behind() {
-        long before = a.tokenBase();
+        long before = ExtendedDatabase.of(a).tokenBase();
         cluster.changeTimeline();
 
         assertTrue(

@@ -13,6 +13,7 @@ import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
@@ -60,7 +61,7 @@ class UnusedTablesTest {
         cluster.settled(database.put("row", KEY, new byte[1]));
         cluster.settled(database.grantLease("lease", Duration.ofDays(1)));
         LockHandle lock = cluster.settled(database.lock(LockRequest.shared("lock", KEY)));
-        cluster.settled(database.acquireTurn(LockRequest.exclusive("turn", KEY)));
+        cluster.settled(ExtendedDatabase.of(database).acquireTurn(LockRequest.exclusive("turn", KEY)));
         cluster.settled(database.acquirePermit("permit", KEY, 1, Optional.empty()));
         cluster.settled(database.setQuota("quota", 1_000));
 

@@ -54,7 +54,7 @@ final class DefaultStack {
                         .equals(GroupSettings.named(group.name()).protocol())) {
             return completedFuture(group);
         }
-        return Outcome.of(group.changeStack(DURABLE)).thenCompose(outcome -> {
+        return Outcome.of(group.admin().changeStack(DURABLE)).thenCompose(outcome -> {
             if (!(outcome instanceof Outcome.Failure<?> failure)) {
                 LOG.info(
                         "group={} has no protocol configured, so it now uses '{}' for etcd clients",

@@ -23,6 +23,7 @@ import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.LeaseInfo;
@@ -53,7 +54,7 @@ final class Store {
 
     private final Group group;
     private final CompletableFuture<?> stackChosen;
-    private final Database database;
+    private final ExtendedDatabase database;
     private final String table;
     private final Key authKey;
     private final Optional<TokenFile> tokenFile;
@@ -64,7 +65,7 @@ final class Store {
     Store(Group group, EtcdSettings settings, CompletableFuture<?> stackChosen) {
         this.group = group;
         this.stackChosen = stackChosen;
-        this.database = group.get(Database.class);
+        this.database = ExtendedDatabase.of(group.get(Database.class));
         this.table = settings.table();
         this.authKey = Key.of(table);
         this.tokenFile = settings.credentials()
@@ -82,7 +83,7 @@ final class Store {
         return stackChosen.isDone();
     }
 
-    Database database() {
+    ExtendedDatabase database() {
         return database;
     }
 

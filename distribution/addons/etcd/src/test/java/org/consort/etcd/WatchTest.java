@@ -143,7 +143,7 @@ class WatchTest extends ThreeServers {
     void a_watch_continues_while_the_protocol_changes_and_a_member_dies() {
         create(watchOf("k"));
         long before = a.put("k", "1");
-        consort.group("a").changeStack(ProtocolStack.of("ring")).join();
+        consort.group("a").admin().changeStack(ProtocolStack.of("ring")).join();
         long between = a.put("k", "2");
         consort.kill("a");
         consort.awaitView("b", "c");

@@ -36,6 +36,7 @@ import org.consort.Receipt;
 import org.consort.View;
 import org.consort.commands.CommandLine;
 import org.consort.database.Database;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
 import org.consort.host.ConsortNode;
@@ -116,7 +117,7 @@ class BackupCommandsTest {
     @Test
     void a_restore_is_refused_if_the_clock_is_behind_the_last_forced_timeline() throws IOException {
         clockAheadMillis = 3_600_000;
-        group.changeStack(group.stack(), Force.EVEN_IF_ORDERING).join();
+        group.admin().changeStack(group.stack(), Force.EVEN_IF_ORDERING).join();
         run(0, "restore", backup("forced"), "--to", log("new"));
         stop_all();
         clockAheadMillis = 0;
@@ -146,8 +147,8 @@ class BackupCommandsTest {
         database.put("t", Key.of("other"), new byte[1]).join();
         long token = lock();
         try (OutputStream out = Files.newOutputStream(file)) {
-            assertThrows(CompletionException.class, group.backup(out, "faulty", Set.of())::join);
-            group.backup(out, "database", Set.of("t/k", "t/absent")).join();
+            assertThrows(CompletionException.class, group.admin().backup(out, "faulty", Set.of())::join);
+            group.admin().backup(out, "database", Set.of("t/k", "t/absent")).join();
         }
         assertFalse(run(0, "log", "dump", file).contains("faulty"));
         String partial = "partial: it lacks everything but some parts of the model 'database'";
@@ -169,8 +170,8 @@ class BackupCommandsTest {
         other.joined().join();
         assertEquals("saved", value(other.get(Database.class)));
         // The second node gets a vote by itself, but perhaps has none yet.
-        group.changeVoters(Set.of(), Set.of("other")).join();
-        group.changeVoters(Set.of("other"), Set.of()).join();
+        group.admin().changeVoters(Set.of(), Set.of("other")).join();
+        group.admin().changeVoters(Set.of("other"), Set.of()).join();
         other.leave().join();
         put("newer");
 
@@ -215,7 +216,7 @@ class BackupCommandsTest {
     @Test
     void an_export_leads_past_an_entry_that_a_model_cannot_apply() {
         String large = "x".repeat(600_000);
-        long last = put(large) - database.tokenBase();
+        long last = put(large) - ExtendedDatabase.of(database).tokenBase();
         group.get(Runnable.class).run();
         group.leave().join();
         assertContains("at log index " + (last + 1), group.stateDetail());
@@ -237,7 +238,7 @@ class BackupCommandsTest {
     void an_export_includes_the_entries_of_all_epochs_since_the_snapshot_with_their_receipts() {
         List<Receipt> receipts = new ArrayList<>();
         for (int change = 0; change < 2; change++) {
-            group.changeStack(group.stack().with("window.bytes", String.valueOf(65_536 + change)))
+            group.admin().changeStack(group.stack().with("window.bytes", String.valueOf(65_536 + change)))
                     .join();
             receipts.add(group.submit(ByteBuffer.allocate(1), "id" + change).join());
         }
@@ -260,7 +261,7 @@ class BackupCommandsTest {
     @Test
     void a_stalled_backup_blocks_no_writes_and_its_failure_is_reported() throws IOException {
         CompletableFuture<String> failure = new CompletableFuture<>();
-        CompletableFuture<Receipt> stalled = group.backup(new OutputStream() {
+        CompletableFuture<Receipt> stalled = group.admin().backup(new OutputStream() {
             @Override
             public void write(int value) throws IOException {
                 throw new IOException(failure.join());
@@ -376,7 +377,7 @@ class BackupCommandsTest {
 
     private Path backup(String name) throws IOException {
         try (OutputStream out = Files.newOutputStream(folder.resolve(name))) {
-            group.backup(out).join();
+            group.admin().backup(out).join();
         }
         return folder.resolve(name);
     }

@@ -250,7 +250,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
 
     /** Stronger security settings take effect at once, even if the rest of the edit is invalid or has to wait. */
     private void changeSecurity(Group group, Map<String, String> wanted) {
-        SecurityStatus present = group.security();
+        SecurityStatus present = group.admin().security();
         GroupConfiguration.droppedRestriction(inEffect.orElseThrow().current(), wanted)
                 .ifPresent(key -> {
                     throw new IllegalArgumentException("the setting '" + key + "' is missing, but this node runs with "

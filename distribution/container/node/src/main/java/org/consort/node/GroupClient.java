@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consort.Group;
+import org.consort.GroupAdmin;
 import org.consort.GroupListener;
 import org.consort.Messenger;
 import org.consort.NotExecutedException;
@@ -23,6 +24,7 @@ import org.consort.host.ConsortNode;
 import org.consort.host.LeaveGrace;
 import org.consort.host.base.runtime.Listeners;
 import org.consort.spi.ClientScope;
+import org.consort.spi.GroupSpi;
 import org.consort.spi.ValueFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -174,6 +176,8 @@ public final class GroupClient {
                 case "delayLeave" -> delayLeave((Consumer<Duration>) arguments[0]);
                 case "sendAtEnd" -> holds.sendAtEnd((Function<Group, CompletableFuture<?>>) arguments[0]);
                 case "get" -> model(hosted.get((Class<?>) arguments[0]));
+                case "admin" -> wrap(hosted, Group.class.getClassLoader(), GroupAdmin.class);
+                case "spi" -> wrap(hosted, Group.class.getClassLoader(), GroupSpi.class);
                 case "subject" ->
                     wrap(hosted.subject((String) arguments[0]), Group.class.getClassLoader(), Messenger.class);
                 default ->

@@ -101,7 +101,7 @@ final class GroupServices {
         Map<String, String> all = new HashMap<>(Map.of(GROUP, group.name(), "consort.stack", stack.toString()));
         all.put("consort.protocol", stack.protocol());
         all.put("consort.transport.name", stack.transport());
-        SecurityStatus security = group.security();
+        SecurityStatus security = group.admin().security();
         all.put("consort.security", security.level().toString());
         if (security.minimum() == SecurityLevel.NONE && !mayBeExposed) {
             // The transport then refuses a configuration that other machines could reach.

@@ -133,7 +133,7 @@ final class StackEdits {
                     + ". Undo the edit, or remove the cause and run 'stack set'");
         }
         LOG.info("group={} configured=\"{}\" is proposed to replace \"{}\"", group.name(), proposed(), group.stack());
-        vote = Optional.of(Outcome.of(group.changeStack(proposed())));
+        vote = Optional.of(Outcome.of(group.admin().changeStack(proposed())));
         vote.orElseThrow().thenRun(whenDecided);
         throw undecided();
     }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
+import org.consort.GroupAdmin;
 import org.consort.MemberId;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
@@ -42,8 +43,9 @@ class StackEditsTest {
     /** The test decides when its votes end. */
     private final Group group = (Group) Proxy.newProxyInstance(
             Group.class.getClassLoader(),
-            new Class<?>[] {Group.class},
+            new Class<?>[] {Group.class, GroupAdmin.class},
             (proxy, method, arguments) -> switch (method.getName()) {
+                case "admin" -> proxy;
                 case "stack" -> runs;
                 case "name" -> "orders";
                 case "self" -> new MemberId("a", 1);

@@ -181,7 +181,7 @@ public final class GogoCommands {
     }
 
     private static void backup(Group group, OutputStream to) {
-        if (Outcome.of(group.backup(to)).join() instanceof Outcome.Failure<?> failure) {
+        if (Outcome.of(group.admin().backup(to)).join() instanceof Outcome.Failure<?> failure) {
             throw new CommandException(CommandException.FAILED, failure.detail());
         }
     }

@@ -46,7 +46,7 @@ class RatisGroupTest {
 
     @Test
     void a_counter_survives_a_killed_leader_a_join_after_compaction_a_leave_and_the_switch_back() {
-        consort.group("a").changeStack(RATIS).join();
+        consort.group("a").admin().changeStack(RATIS).join();
         DistributedCounter counter = DistributedCounter.of(consort.group("b"), "count");
         for (int i = 1; i <= 50; i++) {
             assertEquals(i, counter.incrementAndGet());
@@ -62,7 +62,7 @@ class RatisGroupTest {
         assertEquals(51, DistributedCounter.of(joiner, "count").incrementAndGet());
         names.forEach(consort::stop);
         consort.awaitView("d");
-        joiner.changeStack(ProtocolStack.of("ring")).join();
+        joiner.admin().changeStack(ProtocolStack.of("ring")).join();
 
         assertEquals(52, DistributedCounter.of(joiner, "count").incrementAndGet());
     }
@@ -71,7 +71,7 @@ class RatisGroupTest {
     void every_model_works() {
         Group a = consort.group("a");
         Group b = consort.group("b");
-        a.changeStack(RATIS).join();
+        a.admin().changeStack(RATIS).join();
 
         DistributedMap.of(a, "map", String.class, String.class).put("key", "x".repeat(600_000));
         b.readPoint().join();

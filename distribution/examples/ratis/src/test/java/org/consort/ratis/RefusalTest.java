@@ -87,7 +87,7 @@ class RefusalTest {
 
         assertRefused(a, RATIS, "can't create a directory in " + folder.resolve("b"));
         Files.delete(folder.resolve("b"));
-        a.changeStack(RATIS).join();
+        a.admin().changeStack(RATIS).join();
     }
 
     @Test
@@ -113,7 +113,7 @@ class RefusalTest {
         }
         MemberId before = b.self();
 
-        b.changeStack(RATIS, Force.EVEN_IF_ORDERING).join();
+        b.admin().changeStack(RATIS, Force.EVEN_IF_ORDERING).join();
 
         Await.until("the return", () -> !b.self().equals(before) && b.state() == Group.State.ACTIVE, b::stateDetail);
         assertEquals(20, map.size());
@@ -122,7 +122,7 @@ class RefusalTest {
     private static void assertRefused(Group group, ProtocolStack stack, String reason) {
         group.joined().join();
         long epoch = group.epoch();
-        String message = assertThrows(CompletionException.class, group.changeStack(stack)::join)
+        String message = assertThrows(CompletionException.class, group.admin().changeStack(stack)::join)
                 .getMessage();
         assertTrue(message.contains(reason), message);
         group.submit(ByteBuffer.allocate(1)).join();

@@ -124,19 +124,19 @@ public final class ApiRequest {
     /** Changes the group's stack, if the client may. */
     CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack) {
         requireRole(Role.OPERATE);
-        if (!stack.transport().isEmpty() && group().security().minimum() != SecurityLevel.ENCRYPTED) {
+        if (!stack.transport().isEmpty() && group().admin().security().minimum() != SecurityLevel.ENCRYPTED) {
             requireToken("the group is not encrypted, and changing the transport can remove the protection of TLS");
         }
         if (isDurable(group().stack()) && !isDurable(stack)) {
             requireToken("a stack in memory deletes the group's log");
         }
-        return group().changeStack(stack);
+        return group().admin().changeStack(stack);
     }
 
     /** Forces the group onto a stack, if the client may. */
     CompletableFuture<StackChangeResult> forceStack(ProtocolStack stack, Force force) {
         requireLocalCaller();
-        return group().changeStack(stack, force);
+        return group().admin().changeStack(stack, force);
     }
 
     private boolean hasLocalCaller() {
@@ -165,13 +165,13 @@ public final class ApiRequest {
     /** Changes the group's voters, if the client may. */
     CompletableFuture<List<VoterId>> changeVoters(List<String> remove, List<String> add) {
         requireToken("the voters decide on how many disks a write is stored");
-        return group().changeVoters(Set.copyOf(remove), Set.copyOf(add));
+        return group().admin().changeVoters(Set.copyOf(remove), Set.copyOf(add));
     }
 
     /** Raises the group's version levels, if the client may. */
     CompletableFuture<List<VersionLevel>> raiseVersionLevels() {
         requireToken("a version level can't be lowered again");
-        return group().raiseVersionLevels();
+        return group().admin().raiseVersionLevels();
     }
 
     private static boolean isDurable(ProtocolStack stack) {

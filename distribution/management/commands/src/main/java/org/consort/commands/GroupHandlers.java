@@ -118,7 +118,7 @@ final class GroupHandlers {
                 Route.get(
                                 "/v1/groups/{group}/security",
                                 request -> ApiResponse.of(
-                                        GroupJson.security(request.group().security())))
+                                        GroupJson.security(request.group().admin().security())))
                         .load(Route.Load.LOCAL),
                 Route.get("/v1/groups/{group}/members", GroupHandlers::members).load(Route.Load.LOCAL),
                 Route.get(

@@ -44,7 +44,7 @@ public final class GroupJson {
         facts.put("incarnation", Long.toHexString(group.self().incarnation()));
         facts.put("epoch", group.epoch());
         facts.put("stack", stack(group.stack()));
-        facts.put("security", group.security().level().toString());
+        facts.put("security", group.admin().security().level().toString());
         viewOf(group).ifPresent(view -> facts.put("view", view(view)));
         return facts;
     }

@@ -99,7 +99,7 @@ public final class MessageLoad extends Load {
 
     private static String change(Group group, ProtocolStack stack) {
         try {
-            return Outcome.of(group.changeStack(stack)).get().toString();
+            return Outcome.of(group.admin().changeStack(stack)).get().toString();
         } catch (InterruptedException | ExecutionException e) {
             return e.toString();
         }

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.consort.Delivery;
 import org.consort.Force;
 import org.consort.Group;
+import org.consort.GroupAdmin;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Messenger;
@@ -26,10 +27,11 @@ import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;
+import org.consort.spi.GroupSpi;
 import org.consort.spi.ValueFuture;
 
 /** A group for state machines under test. It has no network and produces no events. */
-public final class StubGroup implements Group {
+public final class StubGroup implements Group, GroupAdmin, GroupSpi {
 
     private final Supplier<MemberId> self;
     private final Supplier<View> view;
@@ -81,6 +83,16 @@ public final class StubGroup implements Group {
     @Override
     public long epoch() {
         return 1;
+    }
+
+    @Override
+    public GroupAdmin admin() {
+        return this;
+    }
+
+    @Override
+    public GroupSpi spi() {
+        return this;
     }
 
     @Override
@@ -190,6 +202,11 @@ public final class StubGroup implements Group {
     @Override
     public List<String> sign(byte[] content) {
         return List.of();
+    }
+
+    @Override
+    public boolean hasCrashed(String formerMember) {
+        return false;
     }
 
     @Override

@@ -116,7 +116,7 @@ final class SimNode {
         open++;
         sim.setMigrationTarget(stack.transport(), true);
         process.simThread(() -> {})
-                .post(() -> Outcome.of(group.changeStack(stack)).thenAccept(outcome -> {
+                .post(() -> Outcome.of(group.admin().changeStack(stack)).thenAccept(outcome -> {
                     open--;
                     sim.setMigrationTarget(stack.transport(), false);
                     sim.context().trace.add(sim.context().clock.nowNanos(), () -> known + " " + stack + ": " + outcome);
@@ -127,7 +127,7 @@ final class SimNode {
     void force(ProtocolStack stack, org.consort.Force how) {
         open++;
         process.simThread(() -> {})
-                .post(() -> Outcome.of(group.changeStack(stack, how)).thenAccept(outcome -> {
+                .post(() -> Outcome.of(group.admin().changeStack(stack, how)).thenAccept(outcome -> {
                     open--;
                     sim.application().forced(outcome);
                     sim.context()
@@ -208,7 +208,7 @@ final class SimNode {
                 return;
             }
             boolean replaces = group.status().voters().stream().anyMatch(voter -> self.contains(voter.name()));
-            Outcome.of(group.changeVoters(replaces ? self : Set.of(), self)).thenRun(() -> isAskingForVote = false);
+            Outcome.of(group.admin().changeVoters(replaces ? self : Set.of(), self)).thenRun(() -> isAskingForVote = false);
         });
     }
 

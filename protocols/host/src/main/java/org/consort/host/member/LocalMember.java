@@ -196,6 +196,11 @@ public final class LocalMember {
         return parts.statistics.hasLastCopy();
     }
 
+    /** See {@link org.consort.spi.GroupSpi#hasCrashed}. Any thread. */
+    public boolean hasCrashed(String formerMember) {
+        return parts.statistics.hasCrashed(formerMember);
+    }
+
     /** Any thread. */
     public Duration threadSilence() {
         return Duration.ofNanos(context.now() - dutyCycle.tickedNanos());

@@ -3,6 +3,7 @@ package org.consort.host.member;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.MemberId;
@@ -48,8 +49,9 @@ final class MemberStatistics implements MembershipListener {
     private final ResponseTimeout response;
     private final Epochs epochs;
     private final Map<MemberId, ReceivedReport> heard = new HashMap<>();
-    private final Map<MemberId, String> gone = new LinkedHashMap<>();
+    private final Map<MemberId, Departure> gone = new LinkedHashMap<>();
     private volatile Map<String, String> published = Map.of();
+    private volatile Map<String, Departure> departuresByName = Map.of();
     private volatile boolean hasLastCopy;
     private MemberReport.Capacity reported;
     private long windowBytes;
@@ -64,6 +66,14 @@ final class MemberStatistics implements MembershipListener {
      * @param roundTripNanos how long a frame and its answer take; 0 if not known yet
      */
     private record ReceivedReport(MemberReport report, long atNanos, long behind, long roundTripNanos) {}
+
+    /** Why a member has left the view. */
+    private enum Departure {
+        EJECTED,
+        DIED,
+        SILENT,
+        LEFT
+    }
 
     MemberStatistics(
             MemberContext context,
@@ -191,14 +201,19 @@ final class MemberStatistics implements MembershipListener {
         for (Peer peer : peers.all()) {
             if (peer.wasMember() && !peer.isMember()) {
                 // A silent member that rejoins looks dead too, since a later incarnation answers.
-                gone.merge(peer.id, departureReason(peer), (first, now) -> now.equals("died") ? first : now);
+                gone.merge(peer.id, departureReason(peer), (first, now) -> now == Departure.DIED ? first : now);
             }
         }
         while (gone.size() > REMEMBERED) {
             gone.remove(gone.keySet().iterator().next());
         }
         Map<String, String> all = new TreeMap<>();
-        gone.forEach((id, why) -> all.put(name(id, "left"), why));
+        Map<String, Departure> departures = new HashMap<>();
+        gone.forEach((id, why) -> {
+            departures.put(id.name(), why);
+            all.put(name(id, "left"), why.name().toLowerCase(Locale.ROOT));
+        });
+        departuresByName = departures;
         // A member that is ahead of this one shows that this one is behind.
         long ahead =
                 heard.values().stream().mapToLong(each -> -each.behind()).max().orElse(0);
@@ -215,14 +230,14 @@ final class MemberStatistics implements MembershipListener {
     /**
      * A member that leaves gracefully says goodbye on its links, so that its closed port is not evidence of a crash.
      */
-    private static String departureReason(Peer peer) {
+    private static Departure departureReason(Peer peer) {
         if (peer.isEjected()) {
-            return "ejected";
+            return Departure.EJECTED;
         }
         if (peer.isGone()) {
-            return "died";
+            return Departure.DIED;
         }
-        return peer.hasDeparted() ? "silent" : "left";
+        return peer.hasDeparted() ? Departure.SILENT : Departure.LEFT;
     }
 
     private void put(Map<String, String> all, Peer peer, @Nullable ReceivedReport last, long ahead) {
@@ -255,6 +270,11 @@ final class MemberStatistics implements MembershipListener {
     /** Any thread. */
     void describe(Map<String, String> into) {
         into.putAll(published);
+    }
+
+    /** Whether the last member of this name that has left the view was proven dead. Any thread. */
+    boolean hasCrashed(String name) {
+        return departuresByName.get(name) == Departure.DIED;
     }
 
     /** Any thread. */

@@ -119,7 +119,7 @@ final class Serving implements Role {
         leave.begin();
     }
 
-    /** See {@link org.consort.Group#changeVoters}. Refused unless the member has this role. */
+    /** See {@link org.consort.GroupAdmin#changeVoters}. Refused unless the member has this role. */
     void changeVoters(Set<String> remove, Set<String> add, CompletableFuture<Outcome<List<VoterId>>> outcome) {
         voterChanges.begin(remove, add, outcome);
     }

@@ -72,7 +72,7 @@ public class ConsortEndpoint {
     }
 
     /**
-     * {@linkplain Group#changeStack(ProtocolStack, Force) Forces} a blocked group to continue with the instances in
+     * {@linkplain org.consort.GroupAdmin#changeStack(ProtocolStack, Force) Forces} a blocked group to continue with the instances in
      * reach. What only the others have is lost.
      *
      * @param force must be true. A request without a body could come from a form of another web site
@@ -88,12 +88,12 @@ public class ConsortEndpoint {
             return problem(STATUS_CONFLICT, "the group is not blocked, so there is nothing to force");
         }
         return answer(
-                found.get().changeStack(found.get().stack(), Force.IF_BLOCKED),
+                found.get().admin().changeStack(found.get().stack(), Force.IF_BLOCKED),
                 result -> Map.of("missing", result.missing()));
     }
 
     /**
-     * {@linkplain Group#changeVoters Changes the voters} of a durable group, and returns their names. To give a vote to
+     * {@linkplain org.consort.GroupAdmin#changeVoters Changes the voters} of a durable group, and returns their names. To give a vote to
      * a voter's new disk, name the voter in both parameters.
      *
      * @param list must be {@code voters}
@@ -112,7 +112,7 @@ public class ConsortEndpoint {
             return problem(WebEndpointResponse.STATUS_BAD_REQUEST, "name a node in 'remove' or 'add'");
         }
         return answer(
-                found.get().changeVoters(names(remove), names(add)),
+                found.get().admin().changeVoters(names(remove), names(add)),
                 voters -> Map.of(
                         "voters", voters.stream().map(VoterId::name).sorted().toList()));
     }

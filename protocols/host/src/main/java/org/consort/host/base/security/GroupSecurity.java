@@ -232,7 +232,7 @@ public final class GroupSecurity {
     // ---- the status
 
     /**
-     * See {@link org.consort.Group#security}.
+     * See {@link org.consort.GroupAdmin#security}.
      *
      * @param isMember whether a peer is in the view. A former member can't admit anybody, whatever level it accepts
      */
@@ -287,7 +287,7 @@ public final class GroupSecurity {
                         + " to the file of every node";
     }
 
-    /** See {@link org.consort.Group#sign}. */
+    /** See {@link org.consort.spi.GroupSpi#sign}. */
     public List<String> sign(byte[] content) {
         LinkPolicy current = policy;
         byte[] digest = KeyExchange.digest(content);

@@ -53,7 +53,7 @@ public final class VoterChanges {
         this.sender = sender;
     }
 
-    /** See {@link org.consort.Group#changeVoters}. */
+    /** See {@link org.consort.GroupAdmin#changeVoters}. */
     public void begin(Set<String> remove, Set<String> add, CompletableFuture<Outcome<List<VoterId>>> outcome) {
         List<VoterId> voters = state.voters().ids();
         if (!context.isServing() || state.isDurable() && voters.isEmpty()) {

@@ -112,7 +112,7 @@ public final class RollingUpgrade implements MembershipListener {
         });
     }
 
-    /** See {@link org.consort.Group#raiseVersionLevels}. */
+    /** See {@link org.consort.GroupAdmin#raiseVersionLevels}. */
     public void raise(CompletableFuture<Outcome<List<VersionLevel>>> outcome) {
         Optional<Outcome<List<VersionLevel>>> refusal = refusal();
         if (refusal.isPresent()) {

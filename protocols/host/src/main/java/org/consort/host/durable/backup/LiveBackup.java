@@ -40,7 +40,7 @@ public final class LiveBackup {
         }
     }
 
-    /** Takes a backup once the member has reached a read point. See {@link org.consort.Group#backup}. */
+    /** Takes a backup once the member has reached a read point. See {@link org.consort.GroupAdmin#backup}. */
     public CompletableFuture<Receipt> take(
             MemberContext context, GroupState state, LinearizableReads reads, OutputStream out, Content content) {
         CompletableFuture<Outcome<Receipt>> result =

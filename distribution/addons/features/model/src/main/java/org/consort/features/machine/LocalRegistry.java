@@ -62,7 +62,7 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
 
     /** Why this node runs no features at the group's current security level; empty if it does. */
     Optional<String> securityRefusal() {
-        if (allowsUnprotected || group.security().isProtected()) {
+        if (allowsUnprotected || group.admin().security().isProtected()) {
             return Optional.empty();
         }
         return Optional.of(

@@ -29,7 +29,7 @@ final class SignatureRenewal {
 
     void tick(FeatureState state) {
         Situation present =
-                new Situation(group.sign(new byte[0]), state.installed().revision());
+                new Situation(group.spi().sign(new byte[0]), state.installed().revision());
         if (present.equals(complete) || entry.isInFlight()) {
             return;
         }

@@ -11,7 +11,7 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.feature.FeatureCodec;
 
 /**
- * The {@linkplain Group#sign signatures} of one version of a feature. They prove that a node with a secret has
+ * The {@linkplain org.consort.spi.GroupSpi#sign signatures} of one version of a feature. They prove that a node with a secret has
  * submitted it. They cover its document, and the digests of its jars.
  */
 record Signatures(List<String> values) {
@@ -27,7 +27,7 @@ record Signatures(List<String> values) {
     static Signatures of(Group group, FeatureDefinition feature) {
         ByteWriter out = new ByteWriter().putText("feature");
         FeatureCodec.write(out, new FeatureSet(0, List.of(subject(feature))));
-        return new Signatures(group.sign(out.toBytes()));
+        return new Signatures(group.spi().sign(out.toBytes()));
     }
 
     /** The part of a feature that is signed. The log decides on the rest, after the submission. */

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.consort.Group;
+import org.consort.GroupAdmin;
 import org.consort.Member;
 import org.consort.Registration;
 import org.consort.SecurityLevel;
@@ -26,6 +27,7 @@ import org.consort.feature.FeatureChange;
 import org.consort.feature.FeatureDefinition;
 import org.consort.feature.FeatureSet;
 import org.consort.feature.Features;
+import org.consort.spi.GroupSpi;
 import org.consort.spi.feature.FeatureBackend;
 import org.consort.spi.feature.FeatureRuntime;
 import org.consort.spi.feature.FeatureTask;
@@ -104,8 +106,9 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     private Group secured(Group group) {
         return (Group) Proxy.newProxyInstance(
                 Group.class.getClassLoader(),
-                new Class<?>[] {Group.class},
+                new Class<?>[] {Group.class, GroupAdmin.class, GroupSpi.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
+                    case "admin", "spi" -> proxy;
                     case "security" ->
                         new SecurityStatus(security, security, security != SecurityLevel.NONE, List.of(), List.of());
                     case "sign" -> sign((byte[]) arguments[0]);

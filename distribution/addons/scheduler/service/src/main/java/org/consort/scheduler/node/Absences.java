@@ -94,7 +94,7 @@ final class Absences {
         }
         boolean isWitnessed = token > workingSinceRevision || seen.contains(member.name());
         // A node that is stopped while its group is blocked can't leave, so its end looks like a crash.
-        if (isWitnessed && now.isEmpty() && crashed.computeIfAbsent(member.name(), group::hasCrashed)) {
+        if (isWitnessed && now.isEmpty() && crashed.computeIfAbsent(member.name(), group.spi()::hasCrashed)) {
             return Verdict.LOST;
         }
         long nanos = System.nanoTime()

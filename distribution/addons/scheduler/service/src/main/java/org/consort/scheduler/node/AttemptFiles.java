@@ -95,7 +95,7 @@ final class AttemptFiles {
             if (context.table()
                     .attempts()
                     .author(source.get())
-                    .filter(author -> context.group().isOperator(author.name()))
+                    .filter(author -> context.group().spi().isOperator(author.name()))
                     .isEmpty()) {
                 throw new IOException(source.get().name() + " was not written by a member in security.operators");
             } else if (!context.table().signatures().trusts(source.get())) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.database.Database;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
@@ -30,9 +30,9 @@ final class AttemptRows {
     /** The value of a row that ends a start which has used no attempt. */
     private static final byte[] RETURNED = {1};
 
-    private final Database database;
+    private final ExtendedDatabase database;
 
-    AttemptRows(Database database) {
+    AttemptRows(ExtendedDatabase database) {
         this.database = database;
     }
 

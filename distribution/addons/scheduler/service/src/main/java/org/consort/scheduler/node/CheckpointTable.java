@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
@@ -25,10 +25,10 @@ final class CheckpointTable {
 
     static final String NAME = "scheduler.checkpoints";
 
-    private final Database database;
+    private final ExtendedDatabase database;
     private final SignatureRows signatures;
 
-    CheckpointTable(Database database, SignatureRows signatures) {
+    CheckpointTable(ExtendedDatabase database, SignatureRows signatures) {
         this.signatures = signatures;
         this.database = database;
     }

@@ -31,7 +31,7 @@ record JobProgress(Group group, JobTable table) {
     }
 
     private Optional<String> obstacle(Job job, CheckpointRow row, Offers offers) {
-        return offers.obstacle(job.spec(), Needs.of(job.spec(), row), group::isOperator)
+        return offers.obstacle(job.spec(), Needs.of(job.spec(), row), group.spi()::isOperator)
                 .or(() -> row.obstacle(offers.members(), JobLifecycle.usedAttempts(job) + 1));
     }
 
@@ -61,7 +61,7 @@ record JobProgress(Group group, JobTable table) {
             if (job.state() == Job.State.QUEUED) {
                 // In an unprotected group, a member either runs no jobs or needs no signatures.
                 note = hold(job)
-                        .filter(any -> group.security().isProtected())
+                        .filter(any -> group.admin().security().isProtected())
                         .orElseGet(() -> JobLifecycle.join(
                                 obstacle(job, row, offers).orElse(""), offers.declines(Needs.of(job.spec(), row))));
             } else if (job.state() == Job.State.RUNNING) {

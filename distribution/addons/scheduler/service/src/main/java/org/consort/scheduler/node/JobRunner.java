@@ -209,9 +209,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     /** Passes a request to the {@link RemoteShellServer}, if its sender may have commands run here. */
     void receive(DirectMessage request) {
-        if (!group.isOperator(request.sender().name())) {
+        if (!group.spi().isOperator(request.sender().name())) {
             request.reject("'" + request.sender().name() + "' is not in its security.operators");
-        } else if (!capacity.unprotected() && !group.security().isProtected()) {
+        } else if (!capacity.unprotected() && !group.admin().security().isProtected()) {
             request.reject("the group accepts security level 'none'");
         } else {
             thread.execute(() -> {
@@ -270,7 +270,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     nowNanos - activeNanos);
         }
         if (isIn) {
-            refuseIfUnprotected(group.security().isProtected());
+            refuseIfUnprotected(group.admin().security().isProtected());
             View view = group.view();
             slots.entrySet().removeIf(taken -> isOver(taken.getKey(), taken.getValue()));
             shell.retain(board, name);
@@ -339,7 +339,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             Optional<Job> next = switch (absences.of(attempt.member(), attempt.token(), view)) {
                 case EXPECTED -> Optional.empty();
                 case LOST -> Optional.of(JobLifecycle.orphaned(job, JobTable.now()));
-                case MISSING -> JobLifecycle.missed(job, JobTable.now()).filter(any -> group.isOperator(name));
+                case MISSING -> JobLifecycle.missed(job, JobTable.now()).filter(any -> group.spi().isOperator(name));
             };
             next.ifPresent(end -> change(running, end, Optional.empty()));
         } else if (slot == null) {
@@ -464,7 +464,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private void reserve(VersionedJob queued, Member self, Offers offers) {
         shell.expect(queued);
         Map<MemberId, Integer> placement = offers.place(queued, self.id());
-        if (!placement.isEmpty() && mayAsk(queued) && group.isOperator(name)) {
+        if (!placement.isEmpty() && mayAsk(queued) && group.spi().isOperator(name)) {
             take(queued, placement, offers.ifUnchanged(placement.keySet()));
         }
     }
@@ -507,7 +507,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private boolean mayRun(VersionedJob queued, Member self, Offers offers) {
         JobSpec spec = queued.job().spec();
         return spec.target().allows(self)
-                && (spec.checkpoint().isEmpty() || spec.ranks() > 1 || group.isOperator(name))
+                && (spec.checkpoint().isEmpty() || spec.ranks() > 1 || group.spi().isOperator(name))
                 && isAuthorized(queued, group.view())
                 && isTrusted(queued)
                 && !declines.declines(spec, progress.needs(queued.job()))
@@ -542,10 +542,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         Optional<String> submitter = table.submitter(job.spec()).map(MemberId::name);
         if (submitter.isEmpty()) {
             return Optional.of("it was written without the scheduler");
-        } else if (!group.isOperator(submitter.get())) {
+        } else if (!group.spi().isOperator(submitter.get())) {
             return Optional.of("its submitter '" + submitter.get() + "' is not in security.operators");
         }
-        return table.attempts().allowStart(job, view, group::isOperator)
+        return table.attempts().allowStart(job, view, group.spi()::isOperator)
                 ? Optional.empty()
                 : Optional.of("it was queued again, but the log does not show that its earlier attempts were lost");
     }

@@ -21,6 +21,7 @@ import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
@@ -63,12 +64,12 @@ final class JobTable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobTable.class);
 
-    private final Database database;
+    private final ExtendedDatabase database;
     private final AttemptRows attempts;
     private final SignatureRows signatures;
 
     JobTable(Group group) {
-        this.database = group.get(Database.class);
+        this.database = ExtendedDatabase.of(group.get(Database.class));
         this.signatures = new SignatureRows(group);
         this.attempts = new AttemptRows(database);
     }

@@ -69,7 +69,7 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
 
     /** The members check this too. Here the submitter learns of it. */
     private CompletableFuture<Job> asOperator(Supplier<CompletableFuture<Job>> submission) {
-        if (!group.isOperator(group.self().name())) {
+        if (!group.spi().isOperator(group.self().name())) {
             return ValueFuture.failed(new Outcome.Rejected<>(
                     SchedulerError.NOT_ALLOWED,
                     "'" + group.self().name() + "' is not in security.operators: submit the job at a member that is"));

@@ -24,7 +24,7 @@ import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.ByteWriter;
 
 /**
- * The {@linkplain Group#sign signatures} of the rows that have the digest of a job or of an archive. They prove that a
+ * The {@linkplain org.consort.spi.GroupSpi#sign signatures} of the rows that have the digest of a job or of an archive. They prove that a
  * node with a secret has written the digest. The writer of a row can't prove that, because a stranger can forge the
  * whole state of a group that accepts the level {@code none}. The signatures are in a row of their own, so that any
  * member can renew them. Thread-safe.
@@ -107,7 +107,7 @@ final class SignatureRows {
      * Must be called periodically, on one thread.
      */
     void renewIfDue() {
-        List<String> keyring = group.sign(new byte[0]);
+        List<String> keyring = group.spi().sign(new byte[0]);
         if (!keyring.isEmpty() && renewal.isDone() && !keyring.equals(renewedFor)) {
             renewal = renew().thenAccept(isComplete -> renewedFor = isComplete ? keyring : List.of());
         }
@@ -164,7 +164,7 @@ final class SignatureRows {
     }
 
     private List<String> own(Key row, ByteBuffer digest) {
-        return group.sign(new ByteWriter()
+        return group.spi().sign(new ByteWriter()
                 .putText(SUBMISSIONS)
                 .putText(row.toString())
                 .putRaw(digest)

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Group;
 import org.consort.OutcomeUnknownException;
 import org.consort.database.Database;
+import org.consort.database.ExtendedDatabase;
 import org.consort.junit.ConsortExtension;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
@@ -109,7 +110,7 @@ class AbsenceTest {
     void a_job_whose_start_gets_no_answer_runs_once_and_loses_no_attempt() throws Exception {
         AtomicBoolean isLost = new AtomicBoolean();
         Database database = consort.group("a").get(Database.class);
-        Database forgetful = proxy(Database.class, (self, method, arguments) -> {
+        Database forgetful = proxy(ExtendedDatabase.class, (self, method, arguments) -> {
             Object result = method.invoke(database, arguments);
             boolean loses = method.getName().equals("submit")
                     && arguments[0].toString().contains(JobTable.JOBS)

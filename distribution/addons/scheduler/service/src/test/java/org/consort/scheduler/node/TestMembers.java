@@ -82,7 +82,7 @@ final class TestMembers implements AutoCloseable {
         AWAIT.until(
                 "all have the secrets",
                 () -> groups.stream()
-                        .allMatch(group -> group.security().secrets().equals(List.of(names))));
+                        .allMatch(group -> group.admin().security().secrets().equals(List.of(names))));
     }
 
     private String[] seeds() {

@@ -1,0 +1,54 @@
+package org.consort.database;
+
+import java.util.concurrent.CompletableFuture;
+import org.consort.Provisional;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * The operations of a {@link Database} that Consort's own modules need, such as the distributed objects and front ends
+ * for other protocols. Applications do not need them.
+ */
+@Provisional
+@ProviderType
+public interface ExtendedDatabase extends Database {
+
+    /**
+     * Returns the same database, with these operations.
+     *
+     * @throws ClassCastException unless the database came from {@link org.consort.Group#get}, or is Consort's OSGi service
+     */
+    static ExtendedDatabase of(Database database) {
+        return (ExtendedDatabase) database;
+    }
+
+    /**
+     * As {@link #submit}, but a large result shares its rows with the database instead of copying them, so many such
+     * transactions can be in progress. If the database's bundle is updated meanwhile, such a result is lost, and the
+     * outcome is reported as unknown.
+     */
+    CompletableFuture<CommitResult> submitShared(Transaction transaction);
+
+    /**
+     * As {@link #submitShared}, for a transaction that reads or deletes large ranges. It may return any amount of data,
+     * and its ranges may cover all rows of the database three times. The group applies nothing else meanwhile, which
+     * takes about a second for a million rows. The result keeps its rows in memory even if they are deleted, so submit
+     * only one such transaction at a time.
+     */
+    CompletableFuture<CommitResult> submitLarge(Transaction transaction);
+
+    /**
+     * Requests a <em>turn</em>: an advisory lock with which optimistic writers queue after a conflict. It blocks only
+     * other turns, and, if it is exclusive, {@link #transact(TransactionContext.Body)} and
+     * {@link Transaction.Builder#ifNoTurn}. Otherwise it works like a {@link #lock}, but {@link #locks} does not list
+     * it. Give it a lease.
+     */
+    CompletableFuture<LockHandle> acquireTurn(LockRequest request);
+
+    /**
+     * The number that is added to a log position to make a revision or a fencing token. It is 4,096 times the time in
+     * milliseconds at which the group was bootstrapped or last forced. So both keep rising even if the group loses its
+     * state, unless the next bootstrap node's clock is behind by about the old group's age. Returns 0 before this node has
+     * joined.
+     */
+    long tokenBase();
+}
