@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.consort.Group;
 import org.consort.host.kernel.modules.ModuleRegistry;
 import org.consort.spi.Settings;
@@ -15,7 +16,7 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
-/** The bundles that are active in the container of a {@link SimMachine}. The highest version of each is preferred. */
+/** The bundles that are active in a process of a {@link SimMachine}. The highest version of each is preferred. */
 final class SimBundles implements ModuleRegistry {
 
     /** One start of one version of a module. */
@@ -85,6 +86,22 @@ final class SimBundles implements ModuleRegistry {
         return bundle;
     }
 
+    /** Starts a bundle whose version is higher than the active versions of its module. */
+    void startHighest(SimMachine.Module module, Object service) {
+        int highest = versions(module).stream().mapToInt(each -> each.version).max().orElse(0);
+        start(module, highest + 1, service, false);
+    }
+
+    static SimMachine.Module moduleOf(Object factory) {
+        return factory instanceof ModelFactory model
+                ? new SimMachine.Module(Fault.Part.MODEL, model.name())
+                : new SimMachine.Module(Fault.Part.PROTOCOL, ((ProtocolFactory) factory).type());
+    }
+
+    void removeService(Object service) {
+        active.removeIf(each -> each.service.equals(service));
+    }
+
     void remove(Bundle bundle) {
         active.remove(bundle);
     }
@@ -102,13 +119,10 @@ final class SimBundles implements ModuleRegistry {
                 .toList();
     }
 
-    private Optional<Transport> transport() {
-        return services(Transport.class).stream().findFirst();
-    }
-
     @Override
-    public Transport transport(String type) {
-        return transport().orElseThrow(() -> new IllegalArgumentException("there is no transport '" + type + "'"));
+    public Transport transport(String name) {
+        return Optional.ofNullable(openTransports().get(name))
+                .orElseThrow(() -> new IllegalArgumentException("there is no transport '" + name + "'"));
     }
 
     @Override
@@ -118,7 +132,13 @@ final class SimBundles implements ModuleRegistry {
 
     @Override
     public Map<String, Transport> openTransports() {
-        return transport().map(open -> Map.of(SimTransport.TYPE, open)).orElse(Map.of());
+        Map<String, Transport> open = new TreeMap<>();
+        for (Bundle bundle : active) {
+            if (bundle.service instanceof Transport transport) {
+                open.putIfAbsent(bundle.module.name(), transport);
+            }
+        }
+        return open;
     }
 
     @Override
@@ -138,6 +158,7 @@ final class SimBundles implements ModuleRegistry {
 
     @Override
     public void close() {
-        // The machine closes the channels of all versions of its transport.
+        services(Transport.class).forEach(Transport::close);
+        active.removeIf(each -> each.service instanceof Transport);
     }
 }

@@ -1,5 +1,6 @@
 package org.consort.testkit.sim;
 
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.MemberId;
 import org.consort.spi.Frame;
+import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
@@ -236,8 +238,12 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         Optional<SimProcess> target = context.at(address);
         MemberId there = new MemberId(node, 1);
         boolean cut = context.network.isCut(id(), there) || context.network.isCut(there, id());
-        if (address.equals(SimContext.address(use.transport(), process.name()))) {
+        if (address.equals(SimContext.address(use.transport(), process.host()))) {
             return Optional.of(ConnectFailure.SELF);
+        }
+        Optional<ConnectFailure> blocked = context.network.blocked(process.name(), address);
+        if (blocked.isPresent()) {
+            return blocked;
         }
         if (cut && !Collections.disjoint(context.network.firewalled(), List.of(node, process.name()))) {
             return Optional.of(ConnectFailure.NOBODY);
@@ -247,7 +253,8 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
                 || target.filter(p -> p.state() == SimProcess.State.SILENT).isPresent()) {
             return Optional.of(ConnectFailure.SILENT);
         }
-        if (target.filter(SimProcess::listens).isEmpty()) {
+        if (target.filter(p -> p.listens() && !p.closedTransports().contains(use.transport()))
+                .isEmpty()) {
             return Optional.of(ConnectFailure.NOBODY);
         }
         return channelAt(address).isEmpty() ? Optional.of(ConnectFailure.NO_SUCH_GROUP) : Optional.empty();
@@ -265,10 +272,12 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
 
     @Override
     public void greet(String address) {
+        context.network.wiretap().greets(id(), address);
         boolean[] answered = {false};
-        Optional<SimProcess> target = context.at(address).filter(SimProcess::listens);
-        if (target.isEmpty() || connectFailure(address).isPresent()) {
-            context.clock.after(delay() + delay(), () -> answer(address, answered));
+        Optional<ConnectFailure> failure = connectFailure(address);
+        if (failure.isPresent()) {
+            long timeoutNanos = failure.get() == ConnectFailure.SILENT ? context.dialTimeoutNanos : 0;
+            context.clock.after(delay() + delay() + timeoutNanos, () -> answer(address, answered));
             return;
         }
         // A process listens there: it answers when its thread gets to it, if that is in time.
@@ -309,6 +318,26 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
     boolean reported(MemberId dead, byte[] content) {
         post(() -> handler.reported(dead, content));
         return open;
+    }
+
+    /** Hands a frame up that has not come over a link. */
+    void inject(MemberId from, ByteBuffer frame) {
+        post(() -> handler.frame(from, Slab.of(frame), 0, frame.capacity()));
+    }
+
+    /** Whether an outgoing link is up. */
+    boolean isLinked() {
+        return links.keySet().stream()
+                .anyMatch(peer -> context.network.link(this, peer).filter(SimLink::isUp).isPresent());
+    }
+
+    /** Resets the links to an address. */
+    void reset(String address) {
+        links.forEach((peer, link) -> {
+            if (link.address.equals(address)) {
+                context.network.disconnect(this, peer);
+            }
+        });
     }
 
     // The thread.

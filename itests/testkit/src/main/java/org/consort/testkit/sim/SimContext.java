@@ -1,10 +1,12 @@
 package org.consort.testkit.sim;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.consort.testkit.check.History;
 
@@ -24,6 +26,10 @@ final class SimContext {
     final Trace trace;
     /** See {@link SimSite#setNameServer}. */
     Function<String, Optional<List<String>>> nameServer = node -> Optional.empty();
+    /** See {@link SimSite#setDialTimeout}. */
+    long dialTimeoutNanos;
+    /** See {@link SimSite#declareVacant}. */
+    final Set<String> vacantAddresses = new HashSet<>();
 
     private final Map<String, SimProcess> processes = new LinkedHashMap<>();
     private final Map<String, Long> clocksBehind = new HashMap<>();
@@ -63,7 +69,12 @@ final class SimContext {
     }
 
     void move(SimProcess process) {
-        processes.put(process.name(), process);
+        processes.put(process.host(), process);
+    }
+
+    /** Nothing listens under this host name any more. */
+    void vacate(String host) {
+        processes.remove(host);
     }
 
     Iterable<SimProcess> processes() {

@@ -60,6 +60,14 @@ final class SimCrashReporter implements CrashReporter {
         }
     }
 
+    boolean hasReports() {
+        return !reports.isEmpty();
+    }
+
+    void clear() {
+        reports.clear();
+    }
+
     /** The process has ended, but its machine has not. */
     void send() {
         reports.values().forEach(this::send);
@@ -87,7 +95,9 @@ final class SimCrashReporter implements CrashReporter {
         SimProcess.Use use = new SimProcess.Use(in.getText(), in.getText());
         MemberId dead = in.getId();
         byte[] content = in.getBytes(Integer.MAX_VALUE);
-        if (context.network.isCut(here, there) || context.network.isCut(there, here)) {
+        if (context.network.isCut(here, there)
+                || context.network.isCut(there, here)
+                || context.network.blocked(process.name(), address).isPresent()) {
             return false;
         }
         return context.at(address)

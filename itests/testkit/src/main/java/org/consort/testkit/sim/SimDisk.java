@@ -107,6 +107,10 @@ final class SimDisk implements Disk {
         return other;
     }
 
+    void lock(boolean now) {
+        locked = now;
+    }
+
     private void checkLock() throws DiskInUseException {
         if (locked) {
             throw new DiskInUseException(where());

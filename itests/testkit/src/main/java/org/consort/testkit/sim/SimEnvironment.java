@@ -6,8 +6,10 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Registration;
@@ -27,11 +29,20 @@ final class SimEnvironment implements Environment {
     private final DataDirectory directory;
     private final SimDisk disk;
     private final SeededRandom random;
-    private final long heapBytes;
+    private final SimJvm.Options options;
     private final List<SimThread> callbackThreads = new ArrayList<>();
 
+    /** For each role that is held, what has to run when it is released. */
+    private final Map<String, List<Runnable>> held = new HashMap<>();
+
+    private boolean mayBlock;
+
     SimEnvironment(SimProcess process, SimDisk disk, long heapBytes) {
-        this.heapBytes = heapBytes;
+        this(process, disk, new SimJvm.Options(heapBytes, true));
+    }
+
+    SimEnvironment(SimProcess process, SimDisk disk, SimJvm.Options options) {
+        this.options = options;
         this.process = process;
         this.disk = disk;
         this.directory = new DataDirectory(disk.directory(), disk::freeBytes);
@@ -40,20 +51,45 @@ final class SimEnvironment implements Environment {
 
     @Override
     public TaskExecutor executor(String group, String role) {
-        String name = "consort-" + group + "-" + role;
-        return pool(name, 1);
+        return newExecutor(role, 1);
     }
 
     @Override
     public TaskExecutor pool(String name, int threads) {
+        return newExecutor(name, threads);
+    }
+
+    private TaskExecutor newExecutor(String role, int threads) {
         List<SimThread> simThreads = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
             simThreads.add(process.simThread(() -> {}));
         }
-        if (name.endsWith("-callbacks")) {
+        if (role.equals("callbacks")) {
             callbackThreads.addAll(simThreads);
         }
-        return new SimExecutor(simThreads, name.endsWith("-storage"));
+        return new SimExecutor(simThreads, role);
+    }
+
+    void hold(String role) {
+        held.putIfAbsent(role, new ArrayList<>());
+    }
+
+    void release(String role) {
+        Objects.requireNonNull(held.remove(role), "the role is not held").forEach(Runnable::run);
+    }
+
+    void setMayBlock(boolean now) {
+        mayBlock = now;
+    }
+
+    @Override
+    public boolean mayBlock() {
+        return mayBlock;
+    }
+
+    @Override
+    public boolean isVacant(String address) {
+        return process.context().vacantAddresses.contains(address);
     }
 
     void blockCallbacks(long nanos) {
@@ -69,7 +105,11 @@ final class SimEnvironment implements Environment {
 
     @Override
     public void await(CompletableFuture<?> future, long limitNanos) {
-        // Nothing can block within an event; the simulation lets virtual time pass instead.
+        // Nothing can block within an event: there, the simulation lets virtual time pass afterwards.
+        VirtualClock clock = process.context().clock;
+        if (!clock.isInTask()) {
+            clock.runUntil(clock.nowNanos() + limitNanos, future::isDone);
+        }
     }
 
     @Override
@@ -79,7 +119,7 @@ final class SimEnvironment implements Environment {
 
     @Override
     public long heapBytes() {
-        return heapBytes;
+        return options.heapBytes();
     }
 
     @Override
@@ -116,7 +156,7 @@ final class SimEnvironment implements Environment {
 
     @Override
     public boolean keepsFiles() {
-        return true;
+        return options.keepsFiles();
     }
 
     @Override
@@ -135,14 +175,16 @@ final class SimEnvironment implements Environment {
     /** An executor that takes its time before each task. One thread keeps the order of tasks, several don't. */
     private final class SimExecutor implements TaskExecutor {
         private final List<SimThread> simThreads;
+        private final String role;
         private final boolean storage;
         private final Queue<Runnable> due = new ArrayDeque<>();
         private long freeAt;
         private boolean closed;
 
-        SimExecutor(List<SimThread> simThreads, boolean storage) {
+        SimExecutor(List<SimThread> simThreads, String role) {
             this.simThreads = simThreads;
-            this.storage = storage;
+            this.role = role;
+            this.storage = role.equals("storage");
         }
 
         @Override
@@ -166,6 +208,11 @@ final class SimEnvironment implements Environment {
         /** A task that waits for the disk holds up those behind it. */
         private void runDue(SimThread simThread, long waitedNanos) {
             while (!due.isEmpty() && process.runs()) {
+                List<Runnable> onRelease = held.get(role);
+                if (onRelease != null) {
+                    onRelease.add(() -> runDue(simThread, waitedNanos));
+                    return;
+                }
                 boolean isSnapshot = due.element().getClass().getName().contains(".LogCompactor");
                 if ((storage || isSnapshot) && !disk.completes(isSnapshot, waitedNanos)) {
                     process.context().clock.after(POLL_NANOS, () -> runDue(simThread, waitedNanos + POLL_NANOS));

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consort.Group;
@@ -93,6 +94,19 @@ public final class SimMachine {
         }
     }
 
+    /**
+     * Starts a process without a container.
+     *
+     * @throws IllegalStateException if a process runs
+     */
+    public SimJvm launch(SimJvm.Options options) {
+        if (process.isPresent()) {
+            throw new IllegalStateException("a process already runs on " + name);
+        }
+        process = Optional.of(new SimProcess(context, name));
+        return new SimJvm(process.get(), disk, options);
+    }
+
     /** Leaves the group, and then ends the process. */
     public CompletableFuture<Void> stop() {
         return inContainer(running -> running.group.leave().thenRun(() -> kill(false)));
@@ -109,6 +123,18 @@ public final class SimMachine {
         if (losesPower) {
             disk.losePower();
         }
+    }
+
+    /** Ends the process without closing its connections, so that they outlive it. */
+    public void vanish() {
+        pause(TimeUnit.DAYS.toMillis(1));
+        process = Optional.empty();
+        container = Optional.empty();
+    }
+
+    /** Ends a pause early. */
+    public void resume() {
+        process.ifPresent(SimProcess::restoreSpeed);
     }
 
     /** Stops all threads for a time. */
@@ -209,6 +235,21 @@ public final class SimMachine {
     public void breakDisk(boolean isBroken) {
         disk.full(isBroken);
         disk.unreadable(isBroken);
+    }
+
+    /** The group's folder. */
+    public Disk disk() {
+        return disk;
+    }
+
+    /** Lets another process hold the lock of the group's folder, or give it up. */
+    public void lockDisk(boolean isLocked) {
+        disk.lock(isLocked);
+    }
+
+    /** Replaces the group's folder with a copy of the folder on another machine. */
+    public void copyDisk(SimMachine origin) {
+        disk.copy(origin.disk);
     }
 
     /** Moves the group's folder away. No process may run. */

@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel.Offer;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 
 /** All links of a run, and which paths between nodes are cut. */
 final class SimNetwork {
@@ -27,11 +29,15 @@ final class SimNetwork {
     private final Map<Ends, SimLink> accepted = new HashMap<>();
     private final Map<Path, Integer> cuts = new LinkedHashMap<>();
     private final Set<String> firewalled = new HashSet<>();
+    /** From a node to an address. */
+    private final Map<Path, ConnectFailure> blocked = new HashMap<>();
+
     private final Set<String> filtered = new HashSet<>();
     private final Map<String, SimUplink> uplinks = new HashMap<>();
     private final Map<String, Long> bandwidths = new HashMap<>();
     private final Set<FrameInFlight> frames = java.util.Collections.newSetFromMap(new java.util.IdentityHashMap<>());
     private SimSite.Wiretap wiretap = (from, to, frame) -> {};
+    private BiPredicate<MemberId, Frame> isDropped = (from, frame) -> false;
 
     SimNetwork(VirtualClock clock, SeededRandom random, NetworkConditions conditions, SlabLedger slabs) {
         this.clock = clock;
@@ -46,6 +52,10 @@ final class SimNetwork {
 
     NetworkConditions conditions() {
         return conditions;
+    }
+
+    void setConditions(NetworkConditions next) {
+        conditions = next;
     }
 
     long probeNanos() {
@@ -73,11 +83,22 @@ final class SimNetwork {
 
     Offer offer(SimEndpoint from, MemberId to, Frame frame) {
         SimLink link = links.get(new Ends(from.over(), from.id(), to));
+        if (isDropped.test(from.id(), frame)) {
+            return Offer.ACCEPTED;
+        }
         Offer offer = link == null ? Offer.UNREACHABLE : link.offer(frame);
         if (offer == Offer.ACCEPTED) {
             wiretap.sent(from.id(), to, frame);
         }
         return offer;
+    }
+
+    void dropFrames(BiPredicate<MemberId, Frame> which) {
+        isDropped = which;
+    }
+
+    SimSite.Wiretap wiretap() {
+        return wiretap;
     }
 
     void setWiretap(SimSite.Wiretap listener) {
@@ -142,6 +163,15 @@ final class SimNetwork {
         return firewalled;
     }
 
+    /** From now on, a node's attempts to connect to an address fail in this way. */
+    void block(String node, String address, ConnectFailure how) {
+        blocked.put(new Path(node, address), how);
+    }
+
+    Optional<ConnectFailure> blocked(String node, String address) {
+        return blocked.isEmpty() ? Optional.empty() : Optional.ofNullable(blocked.get(new Path(node, address)));
+    }
+
     /** The nodes to which no new link comes up. */
     Set<String> filtered() {
         return filtered;
@@ -179,11 +209,17 @@ final class SimNetwork {
         filtered.clear();
         conditions = conditions.withoutSpikes();
         bandwidths.clear();
+        healPaths();
+        List.copyOf(links.values()).forEach(link -> link.capacity(1 << 20));
+    }
+
+    /** Undoes all cuts and blocks. */
+    void healPaths() {
+        blocked.clear();
         for (Path path : new HashSet<>(cuts.keySet())) {
             cuts.remove(path);
             forPath(path.from(), path.to()).forEach(SimLink::healed);
         }
-        List.copyOf(links.values()).forEach(link -> link.capacity(1 << 20));
     }
 
     List<SimLink> forPath(String from, String to) {

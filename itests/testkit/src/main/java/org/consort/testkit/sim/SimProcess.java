@@ -1,10 +1,12 @@
 package org.consort.testkit.sim;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** One process of a {@link ClusterSim}: its threads live, pause and die together. */
@@ -30,6 +32,8 @@ final class SimProcess {
 
     private final Map<Use, SimChannel> channels = new LinkedHashMap<>();
     private final SimCrashReporter reporter;
+    private final Set<String> closedTransports = new HashSet<>();
+    private String host;
     private State state = State.RUNNING;
     private boolean listens = true;
     private long listeningSinceNanos = Long.MIN_VALUE;
@@ -43,6 +47,7 @@ final class SimProcess {
     SimProcess(SimContext context, String name) {
         this.context = context;
         this.name = name;
+        this.host = name;
         // A random origin, which differs from process to process as a real clock's does.
         this.clockLeadNanos = context.random.between(0, 1_000) * VirtualClock.MILLI;
         this.reporter = new SimCrashReporter(this);
@@ -55,6 +60,22 @@ final class SimProcess {
 
     String name() {
         return name;
+    }
+
+    /** Its name in addresses. */
+    String host() {
+        return host;
+    }
+
+    void changeHost(String next) {
+        context.vacate(host);
+        host = next;
+        context.move(this);
+    }
+
+    /** The names of the transports whose ports are closed, while the others may be open. */
+    Set<String> closedTransports() {
+        return closedTransports;
     }
 
     boolean runs() {
@@ -176,7 +197,7 @@ final class SimProcess {
         return Optional.ofNullable(channels.get(use));
     }
 
-    Iterable<SimChannel> channels() {
+    List<SimChannel> channels() {
         return List.copyOf(channels.values());
     }
 }

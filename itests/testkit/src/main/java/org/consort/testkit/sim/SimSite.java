@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.consort.MemberId;
 import org.consort.spi.Frame;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.testkit.check.History;
 
 /**
@@ -69,6 +71,29 @@ public final class SimSite implements AutoCloseable {
     public interface Wiretap {
         /** A link has accepted this frame, which is valid only during the call. Must not throw. */
         void sent(MemberId from, MemberId to, Frame frame);
+
+        /** A node dials an address to learn who is there. Must not throw. */
+        default void greets(MemberId from, String address) {}
+    }
+
+    /** Changes the delays of all later frames, and the room of all later links. */
+    public void setConditions(NetworkConditions conditions) {
+        context.network.setConditions(conditions);
+    }
+
+    /** From now on, it takes this much longer until a greeting of a silent address fails. */
+    public void setDialTimeout(long millis) {
+        context.dialTimeoutNanos = millis * VirtualClock.MILLI;
+    }
+
+    /** Lets all nodes know that no process has an address, as they would know it of a free loopback port. */
+    public void declareVacant(String address) {
+        context.vacantAddresses.add(address);
+    }
+
+    /** Loses single frames, chosen by their sender and content, which no real transport does. */
+    public void dropFrames(BiPredicate<MemberId, Frame> which) {
+        context.network.dropFrames(which);
     }
 
     /** Shows all later frames to the wiretap. */
@@ -94,6 +119,26 @@ public final class SimSite implements AutoCloseable {
             context.network.heal(one.name(), other.name());
             context.network.heal(other.name(), one.name());
         };
+    }
+
+    /** Drops all frames in one direction, until the site is {@linkplain #heal healed}. */
+    public void cutOneWay(SimMachine from, SimMachine to) {
+        context.network.cut(from.name(), to.name());
+    }
+
+    /**
+     * Resets a machine's connections to an address, and lets new ones fail until the site is {@linkplain #heal healed}.
+     *
+     * @param how {@code NOBODY} for a firewall that refuses connections, {@code SILENT} for one that drops packets
+     */
+    public void block(SimMachine from, String address, ConnectFailure how) {
+        context.network.block(from.name(), address, how);
+        context.process(from.name()).ifPresent(process -> process.channels().forEach(each -> each.reset(address)));
+    }
+
+    /** Ends all cuts and blocks. */
+    public void heal() {
+        context.network.healPaths();
     }
 
     /** Deletes the machines' files. */

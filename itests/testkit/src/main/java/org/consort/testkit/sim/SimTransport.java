@@ -18,11 +18,20 @@ final class SimTransport implements Transport {
     static final String TLS = "tls";
 
     private final SimProcess process;
+    private final String name;
     private final String type;
+    private final String address;
 
     SimTransport(SimProcess process, String type) {
+        this(process, type, type);
+    }
+
+    SimTransport(SimProcess process, String name, String type) {
         this.process = process;
+        this.name = name;
         this.type = type;
+        this.address = SimContext.address(name, process.host());
+        process.closedTransports().remove(name);
     }
 
     @Override
@@ -32,7 +41,7 @@ final class SimTransport implements Transport {
 
     @Override
     public String address() {
-        return SimContext.address(type, process.name());
+        return address;
     }
 
     @Override
@@ -42,7 +51,7 @@ final class SimTransport implements Transport {
 
     @Override
     public Channel open(ChannelRequest request, ChannelHandler handler) {
-        SimProcess.Use use = new SimProcess.Use(type, request.group());
+        SimProcess.Use use = new SimProcess.Use(name, request.group());
         SimChannel channel = new SimChannel(process, use, request, handler);
         process.add(use, channel);
         channel.begin();
@@ -51,6 +60,9 @@ final class SimTransport implements Transport {
 
     @Override
     public void close() {
-        process.channels().forEach(SimChannel::close);
+        process.closedTransports().add(name);
+        process.channels().stream()
+                .filter(channel -> channel.path().equals(name))
+                .forEach(SimChannel::close);
     }
 }

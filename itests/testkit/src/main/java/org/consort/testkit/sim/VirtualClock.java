@@ -4,6 +4,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * A virtual clock that jumps to the next scheduled task and runs it. Tasks with the same time run in the order in which
@@ -26,6 +27,7 @@ public final class VirtualClock {
     private long nowNanos;
     private long made;
     private long ran;
+    private int runningTasks;
     private final BlockingQueue<Runnable> external = new LinkedBlockingQueue<>();
     private boolean isRealTime;
     private long originNanos;
@@ -97,13 +99,44 @@ public final class VirtualClock {
         jumpTo(untilNanos);
     }
 
-    private void jumpTo(long untilNanos) {
-        while (!isExhausted() && !queue.isEmpty() && queue.peek().atNanos() <= untilNanos) {
-            Due due = queue.remove();
-            nowNanos = due.atNanos();
-            ran++;
-            due.task().run();
+    /**
+     * Runs tasks until a condition holds, which is checked before each task, or until a time is reached. Never waits
+     * for real time.
+     *
+     * @return whether the condition holds
+     */
+    public boolean runUntil(long untilNanos, BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            if (!runNext(untilNanos)) {
+                nowNanos = Math.max(nowNanos, untilNanos);
+                return false;
+            }
         }
-        nowNanos = Math.max(nowNanos, untilNanos);
+        return true;
+    }
+
+    /** Whether the caller is one of this clock's tasks. */
+    boolean isInTask() {
+        return runningTasks > 0;
+    }
+
+    private void jumpTo(long untilNanos) {
+        runUntil(untilNanos, () -> false);
+    }
+
+    private boolean runNext(long untilNanos) {
+        if (isExhausted() || queue.isEmpty() || queue.peek().atNanos() > untilNanos) {
+            return false;
+        }
+        Due due = queue.remove();
+        nowNanos = due.atNanos();
+        ran++;
+        runningTasks++;
+        try {
+            due.task().run();
+        } finally {
+            runningTasks--;
+        }
+        return true;
     }
 }
