@@ -29,6 +29,18 @@ import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.Trace;
 import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Test;
+import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.ProtocolStack;
+import org.consort.quorum.QuorumFactory;
+import org.consort.spi.Settings;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.testkit.sim.SimMachine;
+import org.consort.testkit.sim.SimSite;
 
 /**
  * Both sides of a partition write. Afterwards, each acknowledged write is served, or is in a rescue file that
@@ -45,6 +57,54 @@ class RescueFileTest {
     @Test
     void a_member_does_not_yield_while_a_model_is_being_updated() {
         run(1, 900);
+    }
+
+    @Test
+    void a_member_that_fails_before_its_first_durable_snapshot_writes_a_rescue_file() {
+        FailingDatabase database = new FailingDatabase();
+        try (SimSite site = new SimSite(1, List.of(new RingFactory(), new QuorumFactory()), List.of(database))) {
+            List<SimMachine> machines = Stream.of("a", "b", "c").map(site::machine).toList();
+            GroupSettings settings = GroupSettings.named("orders")
+                    .seeds(machines.stream().map(SimMachine::address).toArray(String[]::new));
+            machines.forEach(machine -> machine.start(settings));
+            LongConsumer pass = millis -> site.clock().runUntil(site.clock().nowNanos() + millis * VirtualClock.MILLI);
+            pass.accept(3_000);
+            Group a = machines.get(0).group().orElseThrow();
+            Group c = machines.get(2).group().orElseThrow();
+
+            machines.get(2).slowDisk(1_000);
+            machines.get(0).execute(() -> a.changeStack(ProtocolStack.of("quorum").with("storage", "durable")));
+            pass.accept(200);
+            assertEquals("quorum", c.stack().protocol());
+            database.failingNode = "c";
+            machines.get(0).execute(() -> a.get(Database.class).create("stock"));
+            pass.accept(10_000);
+
+            assertEquals(1, c.status().rescueFiles().size(), c::stateDetail);
+        }
+    }
+
+    /** A database that throws an exception when it applies an entry at one node. */
+    private static final class FailingDatabase extends WrappedFactory {
+        String failingNode = "";
+
+        FailingDatabase() {
+            super(new DatabaseFactory());
+        }
+
+        @Override
+        public Model create(Settings settings, Group group) {
+            Model model = wrapped.create(settings, group);
+            return withMachine(model, context -> new ForwardingMachine(model.machine(context)) {
+                @Override
+                public ByteBuffer apply(Entry entry) {
+                    if (group.self().name().equals(failingNode)) {
+                        throw new IllegalStateException("planted");
+                    }
+                    return super.apply(entry);
+                }
+            });
+        }
     }
 
     private static void run(long seed, long updateMillis) {

@@ -153,7 +153,7 @@ final class Ending {
         if (retained.index() > 0 && !retained.isResumed()) {
             retained.save();
         } else if ((isMember || retained.index() > 0)
-                && !state.isDurable()
+                && !state.isOnDisk()
                 && state.lineage().entries() > 0) {
             closingSteps.add(() -> owner.rescue().saveFailed(state));
         }
