@@ -29,6 +29,13 @@ class ListenerGapsTest {
     }
 
     @Test
+    void two_forced_timelines_may_deliver_the_same_message_in_different_epochs() {
+        ListenerWorkload workload = new ListenerWorkload(UnaryOperator.identity());
+        QuorumRuns.FORCED_DURABLE.run(86, workload).orThrow("ListenerGapsTest, FORCED_DURABLE, seed 86");
+        assertEquals(Optional.empty(), workload.violation());
+    }
+
+    @Test
     @Tag("full")
     void the_checker_catches_a_gap_that_is_reported_only_with_the_next_view() {
         assertTrue(LongStream.rangeClosed(1, 100).anyMatch(seed -> {

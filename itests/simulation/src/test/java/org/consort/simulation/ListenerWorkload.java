@@ -79,7 +79,10 @@ final class ListenerWorkload implements Application {
 
         @Override
         public void onMessage(Message message) {
-            String text = StandardCharsets.UTF_8.decode(message.payload()) + " at " + message.receipt();
+            // Each payload is unique, and so identifies the message. The epoch does not: a forced member delivers its
+            // undelivered entries in the next epoch, while another timeline may have delivered them in the old epoch.
+            String text = StandardCharsets.UTF_8.decode(message.payload()) + " at "
+                    + message.receipt().index();
             previous.ifPresent(before -> {
                 Predecessor known = predecessors.computeIfAbsent(text, first -> new Predecessor(before, node));
                 if (!known.message().equals(before)) {
