@@ -31,6 +31,11 @@ class OperatorTest {
     }
 
     @Test
+    void a_force_recovers_a_pair_whose_second_voter_has_crashed_before_it_had_a_log() {
+        OperatorRun.run(1374, Task.SHUFFLE_MODULES, Task.SHUFFLE_MODULES);
+    }
+
+    @Test
     void a_process_stalls_for_longer_than_its_transport_may_be_away() {
         OperatorRun.run(9855);
     }

@@ -73,7 +73,7 @@ class RescueFileTest {
             Group c = machines.get(2).group().orElseThrow();
 
             machines.get(2).slowDisk(1_000);
-            machines.get(0).execute(() -> a.changeStack(ProtocolStack.of("quorum").with("storage", "durable")));
+            machines.get(0).execute(() -> a.admin().changeStack(ProtocolStack.of("quorum").with("storage", "durable")));
             pass.accept(200);
             assertEquals("quorum", c.stack().protocol());
             database.failingNode = "c";

@@ -22,6 +22,7 @@ import org.consort.NodeSettings;
 import org.consort.host.ConsortNode;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.durable.storage.LogFiles;
+import org.consort.host.durable.storage.LogOwner;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -32,7 +33,7 @@ import org.consort.spi.protocol.ProtocolFactory;
  */
 public final class SimMachine {
 
-    /** A model, protocol or transport, in any version. */
+    /** Names a model, protocol or transport, without a version. */
     public record Module(Fault.Part part, String name) {}
 
     private static final Module TRANSPORT = new Module(Fault.Part.TRANSPORT, SimTransport.TYPE);
@@ -255,6 +256,11 @@ public final class SimMachine {
     /** Moves the group's folder away. No process may run. */
     public void moveLogAway() {
         disk.wipe();
+    }
+
+    /** Whether its disk has the file that identifies it as a voter. A node writes that file before its log. */
+    public boolean hasVoterDisk() {
+        return !LogOwner.isMissing(disk);
     }
 
     /** Does what {@code consort restore} does. */

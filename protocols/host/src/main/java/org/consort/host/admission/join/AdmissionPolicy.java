@@ -72,8 +72,9 @@ public final class AdmissionPolicy implements MembershipListener {
         if (context.isEjected()) {
             return Optional.of(context.self() + " is leaving, " + context.ejection());
         }
-        if (blockage().isPresent()) {
-            return blockage();
+        Optional<String> blockage = blockage();
+        if (blockage.isPresent()) {
+            return blockage;
         }
         if (state.isEpochEnding()) {
             // Between the entry that decided the change and the next epoch, the current state belongs to neither epoch.
