@@ -11,8 +11,7 @@ import java.util.Optional;
  *
  * @param timeline identifies the continuous history that this view belongs to. A new one is chosen when the group is
  *     bootstrapped, and again when a part of the group continues under {@link Policy#LAST_SURVIVOR} or by force, so two
- *     parts never have the same timeline by accident. Its upper bits count how often the group was forced, see
- *     {@link #forces}
+ *     parts never have the same timeline by accident.
  * @param number 1 for the bootstrap node's view, and incremented for each later view
  * @param index index of the view's entry in the log
  * @param policy decides which members may form the next view
@@ -28,9 +27,6 @@ public record View(
         List<String> quorumOf,
         int nextOrdinal,
         List<Member> members) {
-
-    private static final int FORCES_SHIFT = 58;
-    private static final long DRAWN = (1L << FORCES_SHIFT) - 1;
 
     /** Decides which members may form the next view. */
     public enum Policy {
@@ -78,54 +74,6 @@ public record View(
     /** The oldest member. */
     public Member oldest() {
         return members.get(0);
-    }
-
-    /**
-     * Returns how often the group had been forced when this timeline began. When two timelines meet, the one with the
-     * greater count wins.
-     */
-    public static int forces(long timeline) {
-        return (int) (timeline >>> FORCES_SHIFT);
-    }
-
-    /**
-     * The time at which a timeline began, in milliseconds since 1970. It has no meaning for a side of a partition under
-     * {@link Policy#LAST_SURVIVOR}.
-     */
-    public static long startMillis(long timeline) {
-        return (timeline & DRAWN) >>> Short.SIZE;
-    }
-
-    /**
-     * Whether the group was bootstrapped, restored, forced or continued from an older copy since it had the given
-     * timeline. It may then have lost entries, and its timeline has a {@linkplain #startMillis time}. Under
-     * {@link Policy#LAST_SURVIVOR}, a timeline that was not forced counts as a side of a partition.
-     *
-     * @param previousTimeline 0 if there was none
-     */
-    public boolean restartsAfter(long previousTimeline) {
-        boolean isSide = number > 1 && policy == Policy.LAST_SURVIVOR && forces(timeline) == forces(previousTimeline);
-        return previousTimeline == 0 || timeline != previousTimeline && !isSide;
-    }
-
-    /**
-     * Returns a new timeline ID from random bits, with the same force count as the given timeline. Used by protocols.
-     */
-    public static long siblingTimeline(long timeline, long drawn) {
-        return timeline & ~DRAWN | drawn & DRAWN;
-    }
-
-    /**
-     * Returns a new timeline ID from random bits, with a force count one greater than that of the given timeline. Used
-     * by the host.
-     *
-     * @throws IllegalStateException if the force count would overflow; the group must then be bootstrapped again
-     */
-    public static long forcedTimeline(long timeline, long drawn) {
-        if (forces(timeline) == forces(~0L)) {
-            throw new IllegalStateException("a timeline can be forced at most " + forces(timeline) + " times");
-        }
-        return siblingTimeline(timeline + (1L << FORCES_SHIFT), drawn);
     }
 
     /**

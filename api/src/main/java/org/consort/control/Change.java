@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import org.consort.spi.Utf8;
+import org.consort.internal.Utf8;
 
 /**
  * A change to submit to the group.

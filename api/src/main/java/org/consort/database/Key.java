@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
-import org.consort.spi.Utf8;
+import org.consort.internal.Utf8;
 
 /** The key of a row, as a sequence of bytes. Keys are ordered lexicographically by their unsigned bytes. Immutable. */
 public final class Key implements Comparable<Key> {

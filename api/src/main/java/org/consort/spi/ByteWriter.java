@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.consort.MemberId;
+import org.consort.internal.Utf8;
 
 /**
  * Writes numbers, texts and bytes into a heap buffer that grows as needed. Numbers are little-endian. Each {@code put}

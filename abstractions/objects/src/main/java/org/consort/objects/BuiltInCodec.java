@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.WeakHashMap;
 import org.consort.Group;
 import org.consort.Registration;
+import org.consort.internal.Utf8;
 import org.consort.models.encoding.PlainEncoding;
-import org.consort.spi.Utf8;
 import org.consort.spi.replication.TypeArguments;
 import org.consort.spi.replication.ValueEncoding;
 

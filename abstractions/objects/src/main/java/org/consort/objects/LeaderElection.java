@@ -23,8 +23,8 @@ import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
+import org.consort.internal.ClientScope;
 import org.consort.spi.Blocking;
-import org.consort.spi.ClientScope;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -36,7 +36,7 @@ import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
-import org.consort.spi.Utf8;
+import org.consort.internal.Utf8;
 
 /**
  * A table of the database with blocking methods. A write creates it if it does not exist, and a missing table reads as

@@ -18,6 +18,7 @@ import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
+import org.consort.spi.Timelines;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.History;
 import org.consort.testkit.check.Property;
@@ -204,7 +205,7 @@ class DurableToMemoryTest {
         }
         Optional<View> forced = history.all(Event.Began.class).stream()
                 .map(Event.Began::view)
-                .filter(view -> View.forces(view.timeline()) > 0)
+                .filter(view -> Timelines.forces(view.timeline()) > 0)
                 .findFirst();
         if (forced.isEmpty()) {
             assertNothingIsLost(history);

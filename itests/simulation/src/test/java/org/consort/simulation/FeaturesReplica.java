@@ -17,6 +17,7 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.View;
 import org.consort.feature.Features;
+import org.consort.spi.Timelines;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.Snapshot;
@@ -133,7 +134,7 @@ final class FeaturesReplica implements StateMachine {
         // The first view may be older than the snapshot, so the state does not belong to its index.
         index = view.isEmpty() ? -1 : next.index();
         view = next.members();
-        timelineMillis = View.startMillis(next.timeline());
+        timelineMillis = Timelines.startMillis(next.timeline());
         bootstrapNode = bootstrapNode.isEmpty() ? next.oldest().id().toString() : bootstrapNode;
         node().serve(this);
         machine.viewChanged(next);

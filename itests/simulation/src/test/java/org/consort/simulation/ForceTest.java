@@ -12,6 +12,7 @@ import java.util.Set;
 import org.consort.Force;
 import org.consort.ProtocolStack;
 import org.consort.View;
+import org.consort.spi.Timelines;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
 import org.consort.testkit.sim.Fault;
@@ -41,7 +42,7 @@ class ForceTest {
     private static List<View> forced(SimResult result) {
         return result.history().all(Event.Installed.class).stream()
                 .map(Event.Installed::view)
-                .filter(view -> View.forces(view.timeline()) > 0)
+                .filter(view -> Timelines.forces(view.timeline()) > 0)
                 .toList();
     }
 
@@ -57,7 +58,7 @@ class ForceTest {
                 had.add(d.tag());
                 byName.computeIfAbsent(d.at().name(), n -> new HashSet<>()).add(d.tag());
             } else if (event instanceof Event.Installed i
-                    && View.forces(i.view().timeline()) > 0
+                    && Timelines.forces(i.view().timeline()) > 0
                     && i.view().size() == 1) {
                 Set<SubmissionTag> kept = byName.getOrDefault(i.at().name(), Set.of());
                 Set<SubmissionTag> lost = new HashSet<>(had);
@@ -71,7 +72,7 @@ class ForceTest {
     /** The first member to join the forced timeline. */
     private static String firstToFollow(SimResult result) {
         return result.history().all(Event.Began.class).stream()
-                .filter(began -> View.forces(began.view().timeline()) > 0)
+                .filter(began -> Timelines.forces(began.view().timeline()) > 0)
                 .map(began -> began.at().name())
                 .findFirst()
                 .orElse("nobody");
@@ -324,7 +325,7 @@ class ForceTest {
         assertEquals(1, last.values().stream().map(View::timeline).distinct().count(), last + ", seed " + seed);
         boolean wasForced = !forced(result).isEmpty();
         assertTrue(
-                !wasForced || last.values().stream().allMatch(v -> View.forces(v.timeline()) > 0),
+                !wasForced || last.values().stream().allMatch(v -> Timelines.forces(v.timeline()) > 0),
                 last + ", seed " + seed);
     }
 }

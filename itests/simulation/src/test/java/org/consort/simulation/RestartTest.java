@@ -19,7 +19,7 @@ import org.consort.Group.Condition.Kind;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
-import org.consort.View;
+import org.consort.spi.Timelines;
 import org.consort.testkit.sim.Application.Process;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
@@ -513,7 +513,7 @@ class RestartTest {
                 .has(
                         "a",
                         status -> status.has(Kind.OTHER_GROUP)
-                                && View.forces(status.view().orElseThrow().timeline()) == 0)
+                                && Timelines.forces(status.view().orElseThrow().timeline()) == 0)
                 .has("c", status -> status.has(Kind.OTHER_GROUP))
                 .run();
     }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
-import org.consort.spi.Utf8;
+import org.consort.internal.Utf8;
 import org.consort.spi.model.ModelFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.spi.Timelines;
 import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
@@ -394,7 +395,7 @@ final class ViewChangeCoordinator {
         long own = ((long) ballot.attempt() << Integer.SIZE) + ballot.coordinator();
         return mayKeepTimeline(living)
                 ? view.timeline()
-                : View.siblingTimeline(view.timeline(), mix(mix(view.timeline() + 31 * view.number()) + own));
+                : Timelines.sibling(view.timeline(), mix(mix(view.timeline() + 31 * view.number()) + own));
     }
 
     /** Whether so many members can decide at most one proposal. If not, the decision must be on another timeline. */

@@ -14,6 +14,7 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
+import org.consort.spi.Timelines;
 
 /** The answers that a coordinator has collected for one ballot. */
 final class FlushRound {
@@ -125,7 +126,7 @@ final class FlushRound {
     private long branch(long timeline) {
         long mixed = timeline * 0x9E3779B97F4A7C15L + ballot.attempt();
         mixed = (mixed ^ mixed >>> 29) * 0xBF58476D1CE4E5B9L + self.hashCode();
-        return View.siblingTimeline(timeline, (mixed ^ mixed >>> 32) * 0x94D049BB133111EBL);
+        return Timelines.sibling(timeline, (mixed ^ mixed >>> 32) * 0x94D049BB133111EBL);
     }
 
     /** The members that have not answered. */

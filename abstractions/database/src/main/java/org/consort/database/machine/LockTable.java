@@ -22,6 +22,7 @@ import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
 import org.consort.models.DeclinedException;
+import org.consort.spi.Timelines;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,10 +86,10 @@ final class LockTable {
      * their timelines have no time.
      */
     void followTimeline(View view) {
-        long base = View.startMillis(view.timeline()) * TOKENS_PER_MILLI;
+        long base = Timelines.startMillis(view.timeline()) * TOKENS_PER_MILLI;
         if (timeline == 0) {
             tokenBase = base;
-        } else if (view.restartsAfter(timeline)) {
+        } else if (Timelines.restartsAfter(view, timeline)) {
             tokenBase = base > tokenBase ? base : tokenBase + BASE_MARGIN;
         }
         timeline = view.timeline();

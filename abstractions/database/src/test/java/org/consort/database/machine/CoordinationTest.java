@@ -27,7 +27,7 @@ import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
-import org.consort.spi.Utf8;
+import org.consort.internal.Utf8;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
-import org.consort.spi.Utf8;
+import org.consort.internal.Utf8;
 import org.consort.spi.replication.TypeArguments;
 
 /**

@@ -4,10 +4,10 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.consort.internal.Utf8;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
-import org.consort.spi.Utf8;
 import org.consort.spi.service.JsonCall;
 
 /**

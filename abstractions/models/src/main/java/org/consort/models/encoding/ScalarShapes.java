@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
-import org.consort.spi.Utf8;
+import org.consort.internal.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /**

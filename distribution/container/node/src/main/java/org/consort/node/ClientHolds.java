@@ -71,7 +71,7 @@ final class ClientHolds {
         return () -> releases.remove(key);
     }
 
-    /** See {@link org.consort.spi.ClientScope#sendAtEnd}. */
+    /** See {@link org.consort.internal.ClientScope#sendAtEnd}. */
     Registration sendAtEnd(Function<Group, CompletableFuture<?>> request) {
         MemberId holder = group.self();
         return atEnd(() -> sendUntilAnswered(holder, () -> request.apply(group)));

@@ -23,7 +23,7 @@ import org.consort.Registration;
 import org.consort.host.ConsortNode;
 import org.consort.host.LeaveGrace;
 import org.consort.host.base.runtime.Listeners;
-import org.consort.spi.ClientScope;
+import org.consort.internal.ClientScope;
 import org.consort.spi.GroupSpi;
 import org.consort.spi.ValueFuture;
 import org.jspecify.annotations.Nullable;

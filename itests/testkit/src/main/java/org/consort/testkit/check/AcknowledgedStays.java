@@ -5,6 +5,7 @@ import java.util.TreeMap;
 import org.consort.Delivery;
 import org.consort.Outcome;
 import org.consort.View;
+import org.consort.spi.Timelines;
 
 /**
  * Checks that a durable group never overwrites an acknowledged submission: no later view has the same or a lower log
@@ -52,7 +53,7 @@ public final class AcknowledgedStays implements Property {
 
     /** Two timelines of which one was forced: the one that does not prevail continues only until it meets the other. */
     private static boolean areApartByForce(long timeline, long other) {
-        return timeline != other && View.forces(timeline) + View.forces(other) > 0;
+        return timeline != other && Timelines.forces(timeline) + Timelines.forces(other) > 0;
     }
 
     /** The view that the origin was in when it learned the outcome. */

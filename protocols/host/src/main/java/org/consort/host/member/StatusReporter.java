@@ -14,6 +14,7 @@ import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.ordering.OrderingWatchdog;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.Timelines;
 import org.consort.spi.protocol.VoterSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,7 +144,7 @@ final class StatusReporter implements MembershipListener {
             return "The log of " + String.join(", ", present)
                     + " is not on disk yet. Wait before you stop another node, and check that disk if this lasts";
         }
-        return voters.stage() == VoterSet.Stage.GROWING && View.forces(view.timeline()) > 0
+        return voters.stage() == VoterSet.Stage.GROWING && Timelines.forces(view.timeline()) > 0
                 ? "Start the missing nodes, but move any logs from before the force away"
                 : "Start the missing nodes, or replace them with 'consort voters'";
     }

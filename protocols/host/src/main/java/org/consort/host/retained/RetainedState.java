@@ -27,6 +27,7 @@ import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MemoryShare;
+import org.consort.spi.Timelines;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -494,7 +495,7 @@ public final class RetainedState {
         long other = lineage.digestAt(number);
         // An operator may have forced nodes with fewer entries to continue, and they may have more by now.
         return newIndex >= index
-                && View.forces(now.timeline()) == View.forces(timeline)
+                && Timelines.forces(now.timeline()) == Timelines.forces(timeline)
                 && (other == digest || other == Lineage.UNKNOWN && now.timeline() == timeline);
     }
 

@@ -8,11 +8,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.consort.Force;
-import org.consort.View;
 import org.consort.host.admission.policy.Unheard.Doubt;
 import org.consort.host.base.wire.StateCopy;
 import org.consort.host.base.wire.StateCopy.Kind;
 import org.consort.host.base.wire.StateCopy.Side;
+import org.consort.spi.Timelines;
 
 /**
  * Decides whether a node bootstraps its group, waits, continues with its own copy of the state, or gives that copy up.
@@ -200,14 +200,14 @@ public final class RecoveryPolicy {
 
     /** Whether an operator has forced the group to continue without the first copy. */
     public static boolean isSuperseded(StateCopy copy, StateCopy other) {
-        return View.forces(other.timeline()) > View.forces(copy.timeline());
+        return Timelines.forces(other.timeline()) > Timelines.forces(copy.timeline());
     }
 
     /** Whether the first copy is better than the second. Of two copies, at most one prevails. */
     public static boolean prevails(StateCopy one, StateCopy other) {
         if (!one.exists() || !other.exists()) {
             return one.kind().compareTo(other.kind()) > 0;
-        } else if (View.forces(one.timeline()) != View.forces(other.timeline())) {
+        } else if (Timelines.forces(one.timeline()) != Timelines.forces(other.timeline())) {
             return isSuperseded(other, one);
         } else if (one.side().isPresent() && other.side().isPresent()) {
             return bySide(Math.max(side(one).number(), side(other).number())).compare(one, other) < 0;

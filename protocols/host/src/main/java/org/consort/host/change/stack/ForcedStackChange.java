@@ -42,6 +42,7 @@ import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.Timelines;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -394,7 +395,7 @@ public final class ForcedStackChange {
     /** Ends the epoch with the entries that this member holds, and continues alone. */
     private Done seal(Go go, MemberId by) {
         Optional<String> clash = refusal(go.stack(), by);
-        if (!go.isAutomatic() && View.forces(state.view().timeline()) == View.forces(~0L)) {
+        if (!go.isAutomatic() && Timelines.forces(state.view().timeline()) == Timelines.forces(~0L)) {
             clash = Optional.of("the group was forced too often: bootstrap a new group");
         } else if (state.isDiskFailing()
                 && state.stackOf(go.stack(), state.mainPath())

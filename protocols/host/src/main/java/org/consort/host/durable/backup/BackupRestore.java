@@ -3,7 +3,6 @@ package org.consort.host.durable.backup;
 import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
-import org.consort.View;
 import org.consort.host.durable.storage.LogFiles;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
@@ -11,6 +10,7 @@ import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.Timelines;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,7 +75,7 @@ public final class BackupRestore {
         state.vote().forget();
         long timeline = context.environment().timeBasedId();
         // Revisions and fencing tokens continue from the time of the timeline.
-        if (View.startMillis(timeline) <= state.lineage().restartMillis()) {
+        if (Timelines.startMillis(timeline) <= state.lineage().restartMillis()) {
             fail("revisions would repeat, because this machine's clock is too far behind. Correct it");
             return;
         }

@@ -31,6 +31,7 @@ import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
+import org.consort.spi.Timelines;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -274,7 +275,7 @@ public final class Replicas {
         // Of two nodes, the one that is ahead can compare their histories, and knows which models the group has.
         boolean isAhead = !isFrozen && other.copy().index() <= state.lastIndex();
         if (timeline != own().timeline()) {
-            String newer = View.startMillis(own.timeline()) > View.startMillis(timeline) ? self : name;
+            String newer = Timelines.startMillis(own.timeline()) > Timelines.startMillis(timeline) ? self : name;
             boolean isUnwritten = activity().isUnwritten() || other.activity().isUnwritten();
             String what = OTHER_ID.formatted(self, name, own.timeline(), timeline, newer);
             return new Refusal(Cause.OTHER_LOG, what + (isUnwritten ? UNWRITTEN : RUNBOOK));

@@ -6,8 +6,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.consort.View;
 import org.consort.host.base.wire.CrashReport;
+import org.consort.spi.Timelines;
 
 /**
  * What the incarnations of this node's member pass on about the group, and about the log that this node may have on
@@ -43,7 +43,7 @@ public final class RecoveryNotes {
      * drawn at random.
      */
     public void noteTimeline(long timeline, long incarnation) {
-        boolean isPlausible = View.startMillis(timeline) - View.startMillis(incarnation) < TimeUnit.DAYS.toMillis(30);
+        boolean isPlausible = Timelines.startMillis(timeline) - Timelines.startMillis(incarnation) < TimeUnit.DAYS.toMillis(30);
         lastTimeline = isPlausible ? timeline : 0;
     }
 
@@ -52,10 +52,10 @@ public final class RecoveryNotes {
      * was set back to before the last timeline, the new one begins well after that timeline.
      */
     public long bootstrapTimeline(long timeBasedId) {
-        long behindMillis = View.startMillis(lastTimeline) - View.startMillis(timeBasedId);
+        long behindMillis = Timelines.startMillis(lastTimeline) - Timelines.startMillis(timeBasedId);
         return behindMillis <= 0
                 ? timeBasedId
-                : View.siblingTimeline(0, timeBasedId + (behindMillis << Short.SIZE) + TIMELINE_MARGIN);
+                : Timelines.sibling(0, timeBasedId + (behindMillis << Short.SIZE) + TIMELINE_MARGIN);
     }
 
     /** Whether an operator has left a backup on disk, from which this node is to bootstrap the group. */

@@ -7,6 +7,7 @@ import org.consort.Member;
 import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.Timelines;
 
 /**
  * A fingerprint of a group's history: where it was bootstrapped, how much it has ordered, and which views it went
@@ -54,7 +55,7 @@ public final class Lineage {
     }
 
     /**
-     * The latest time at which the group was bootstrapped or {@linkplain View#restartsAfter restarted}. Revisions and
+     * The latest time at which the group was bootstrapped or {@linkplain Timelines#restartsAfter restarted}. Revisions and
      * fencing tokens continue from it.
      */
     public long restartMillis() {
@@ -87,7 +88,7 @@ public final class Lineage {
     /** The group was bootstrapped with this view. */
     public void bootstrap(View view) {
         origin = view.timeline();
-        restartMillis = View.startMillis(origin);
+        restartMillis = Timelines.startMillis(origin);
         entries = 0;
         java.util.Arrays.fill(digests, UNKNOWN);
         digests[(int) (view.number() % KEPT)] = digest(1, view);
@@ -114,8 +115,8 @@ public final class Lineage {
         number = view.number();
         digests[(int) (number % KEPT)] = digest(last, view);
         history = digest(history, view);
-        if (view.restartsAfter(from.timeline())) {
-            restartMillis = Math.max(restartMillis, View.startMillis(view.timeline()));
+        if (Timelines.restartsAfter(view, from.timeline())) {
+            restartMillis = Math.max(restartMillis, Timelines.startMillis(view.timeline()));
         }
     }
 

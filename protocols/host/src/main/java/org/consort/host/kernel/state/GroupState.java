@@ -35,6 +35,7 @@ import org.consort.host.kernel.peers.NetworkPaths;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.Settings;
+import org.consort.spi.Timelines;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.Protocol;
@@ -335,8 +336,8 @@ public final class GroupState implements GroupSnapshot.Source {
     public long newTimeline(boolean isAutomatic) {
         long drawn = context.environment().timeBasedId();
         return isAutomatic
-                ? View.siblingTimeline(view().timeline(), drawn)
-                : View.forcedTimeline(view().timeline(), drawn);
+                ? Timelines.sibling(view().timeline(), drawn)
+                : Timelines.forced(view().timeline(), drawn);
     }
 
     /** The next view, with this member alone, on the given timeline. */

@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.consort.Force;
-import org.consort.View;
 import org.consort.host.admission.policy.RecoveryPolicy.Action;
 import org.consort.host.admission.policy.RecoveryPolicy.Decision;
 import org.consort.host.base.wire.ForceFrame.Offer;
 import org.consort.host.base.wire.StateCopy;
 import org.consort.host.base.wire.StateCopy.Kind;
+import org.consort.spi.Timelines;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -236,9 +236,9 @@ class RecoveryPolicyTest {
         if (kind == Kind.NONE || kind == Kind.BOOTSTRAP_NODE) {
             return kind == Kind.NONE ? StateCopy.NONE : StateCopy.BOOTSTRAP_NODE;
         }
-        long timeline = View.siblingTimeline(0, (long) value(words, "timeline") << 32);
+        long timeline = Timelines.sibling(0, (long) value(words, "timeline") << 32);
         for (int i = 0; words.contains("forces") && i < value(words, "forces"); i++) {
-            timeline = View.forcedTimeline(timeline, (long) value(words, "timeline") << 32);
+            timeline = Timelines.forced(timeline, (long) value(words, "timeline") << 32);
         }
         StateCopy.Side side = new StateCopy.Side(
                 value(words, "origin"),

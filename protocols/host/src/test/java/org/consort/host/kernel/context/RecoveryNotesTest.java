@@ -2,7 +2,7 @@ package org.consort.host.kernel.context;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.consort.View;
+import org.consort.spi.Timelines;
 import org.junit.jupiter.api.Test;
 
 class RecoveryNotesTest {
@@ -10,7 +10,7 @@ class RecoveryNotesTest {
     @Test
     void a_bootstrap_node_whose_clock_was_set_back_begins_after_its_last_timeline() {
         RecoveryNotes bootstrapNode = new RecoveryNotes();
-        bootstrapNode.noteTimeline(View.forcedTimeline(0, 5_000L << 16), 4_000L << 16);
+        bootstrapNode.noteTimeline(Timelines.forced(0, 5_000L << 16), 4_000L << 16);
 
         assertEquals(6_000L << 16, bootstrapNode.bootstrapTimeline(6_000L << 16));
         assertEquals(3_605_000L << 16, bootstrapNode.bootstrapTimeline(1_000L << 16));

@@ -29,6 +29,7 @@ import org.consort.models.SnapshotFormat;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
+import org.consort.spi.Timelines;
 import org.consort.spi.feature.FeatureCodec;
 import org.consort.spi.model.Snapshot;
 
@@ -233,10 +234,10 @@ final class FeatureState {
     }
 
     void viewChanged(View next) {
-        if (next.restartsAfter(timeline)) {
+        if (Timelines.restartsAfter(next, timeline)) {
             restorable = true;
             restartIndex = next.index();
-            restartMillis = View.startMillis(next.timeline());
+            restartMillis = Timelines.startMillis(next.timeline());
         }
         timeline = next.timeline();
         view = next.members();

@@ -1,4 +1,4 @@
-package org.consort.spi;
+package org.consort.internal;
 
 import java.nio.charset.StandardCharsets;
 

@@ -1,4 +1,4 @@
-package org.consort.spi;
+package org.consort.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
