@@ -41,12 +41,10 @@ public interface StateMachineContext {
     void submitUntilOrdered(ByteBuffer payload);
 
     /**
-     * The index up to which this member has applied the log, for all models; 0 without a host. Call it only in
+     * The index up to which this member has applied the log, for all models. Call it only in
      * {@link StateMachine#viewChanged}.
      */
-    default long appliedIndex() {
-        return 0;
-    }
+    long appliedIndex();
 
     /**
      * This node's monotonic clock, like {@link System#nanoTime}. It must not affect the replicated state directly: put
@@ -104,9 +102,7 @@ public interface StateMachineContext {
      * Creates a future for a user, to be completed through {@link #complete}. It and its dependent futures throw
      * {@link IllegalStateException} if a callback waits for them, because that would deadlock.
      */
-    default <T> CompletableFuture<T> future() {
-        return new CompletableFuture<>();
-    }
+    <T> CompletableFuture<T> future();
 
     /**
      * Whether this node's setting {@code security.operators} allows a member to change what the group runs. The setting
@@ -117,9 +113,7 @@ public interface StateMachineContext {
     }
 
     /** How much memory this model may use. */
-    default MemoryBudget memory() {
-        return MemoryBudget.NOMINAL;
-    }
+    MemoryBudget memory();
 
     /** Runs a task on the group's thread. */
     void execute(Runnable task);

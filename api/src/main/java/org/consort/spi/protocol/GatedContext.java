@@ -13,8 +13,9 @@ import org.consort.spi.transport.Channel;
 /**
  * A context that forwards a protocol's calls until it is shut. A protocol that was stopped continues to send frames, so
  * that others can recover missing blocks, but delivers nothing. A helper for authors of protocols; its use is optional.
+ * A method of an optional interface throws {@link IllegalStateException} if the wrapped context lacks that interface.
  */
-public final class GatedContext implements ProtocolContext {
+public final class GatedContext implements VotingContext, BypassContext, EngineContext {
 
     private final ProtocolContext context;
     private final Consumer<Block> delivered;
@@ -60,10 +61,14 @@ public final class GatedContext implements ProtocolContext {
      * @throws IllegalStateException if the host provides no disk
      */
     public DurableContext durable() {
-        if (context instanceof DurableContext durable) {
-            return durable;
+        return as(DurableContext.class);
+    }
+
+    private <T extends ProtocolContext> T as(Class<T> type) {
+        if (!type.isInstance(context)) {
+            throw new IllegalStateException("this protocol needs a context that implements " + type.getSimpleName());
         }
-        throw new IllegalStateException("a durable protocol needs a DurableContext");
+        return type.cast(context);
     }
 
     @Override
@@ -124,21 +129,21 @@ public final class GatedContext implements ProtocolContext {
     @Override
     public void includes(MemberId member) {
         if (!shut) {
-            context.includes(member);
+            as(BypassContext.class).includes(member);
         }
     }
 
     @Override
     public void bypassed(List<MemberId> members) {
         if (!shut) {
-            context.bypassed(members);
+            as(BypassContext.class).bypassed(members);
         }
     }
 
     @Override
     public void collected(Tally tally) {
         if (!shut) {
-            context.collected(tally);
+            as(VotingContext.class).collected(tally);
         }
     }
 
@@ -168,11 +173,11 @@ public final class GatedContext implements ProtocolContext {
 
     @Override
     public void wakeUp() {
-        context.wakeUp();
+        as(EngineContext.class).wakeUp();
     }
 
     @Override
     public Path createTempDirectory() throws IOException {
-        return context.createTempDirectory();
+        return as(EngineContext.class).createTempDirectory();
     }
 }

@@ -1,7 +1,5 @@
 package org.consort.spi.protocol;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,28 +31,14 @@ import org.consort.spi.Slab;
  *
  * <p>The host detects failures. It tells the protocol which members to suspect; the protocol must not suspect a member
  * because it is silent.
+ *
+ * <p>{@link DurableProtocol}, {@link VotingProtocol} and {@link EngineProtocol} add optional abilities. A wrapper around
+ * a protocol has to implement each of these interfaces that the protocol implements.
  */
 public interface Protocol {
 
     /**
-     * Does the work that is slow or may fail before the group depends on this protocol, such as loading an engine or
-     * checking a disk. Only called if the protocol is not {@linkplain ProtocolFactory#isDeterministic deterministic}:
-     * before a member agrees to switch to it, and before a joiner asks to be admitted. The host repeats the call until
-     * it returns true, for at most 20 seconds.
-     *
-     * <p>A prepared instance may be closed without being started. An instance may also be started without this call,
-     * for example at a bootstrap node.
-     *
-     * @return false while another thread does the work; call {@link ProtocolContext#wakeUp} when it has finished
-     * @throws IOException if this node can't run the protocol. The switch or the join is refused with the message, and
-     *     the group continues
-     */
-    default boolean prepare() throws IOException {
-        return true;
-    }
-
-    /**
-     * Starts the protocol. This is the first call, except for {@link #prepare} and for a machine that recovers, see
+     * Starts the protocol. This is the first call, except for {@link EngineProtocol#prepare} and for a machine that recovers, see
      * {@link DurableProtocol#resume}.
      */
     void start(EpochStart start, long nowNanos);
@@ -125,20 +109,6 @@ public interface Protocol {
 
     /** Requests a view without this member. {@link ProtocolContext#excluded} reports the result. */
     void leave(long nowNanos);
-
-    /**
-     * Adds this member's answer to a vote, if the protocol can collect answers. Every member of the view is expected to
-     * answer. {@link ProtocolContext#collected} reports the collected answers at one member. A change of the view may
-     * lose a collection; the caller then asks again.
-     *
-     * @param voteId identifies the vote
-     * @param answer at most {@link Tally#ANSWER_LIMIT} bytes, copied; an empty one abstains, so that nobody waits for
-     *     it
-     * @return false if the protocol does not collect answers; the host then sends the answer through the log
-     */
-    default boolean vote(long voteId, ByteBuffer answer) {
-        return false;
-    }
 
     /**
      * Requests a linearizable read without a log entry, like Raft's ReadIndex. {@link ProtocolContext#readable} reports

@@ -1,9 +1,6 @@
 package org.consort.spi.protocol;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Collection;
-import java.util.List;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
@@ -15,6 +12,9 @@ import org.osgi.annotation.versioning.ProviderType;
  * The only way for a {@link Protocol} to act. Implemented by the host. Calls are on the group's thread unless a method
  * says otherwise. The host never calls a method of the protocol from within one, except for {@link Protocol#leader} and
  * {@link Protocol#statistics}.
+ *
+ * <p>The contexts of the host and of the test kit also implement {@link VotingContext}, {@link BypassContext} and
+ * {@link EngineContext}, which only some protocols need. A durable protocol gets a {@link DurableContext}.
  */
 @ProviderType
 public interface ProtocolContext {
@@ -47,9 +47,7 @@ public interface ProtocolContext {
      * A protocol should deliver nothing more from then on, until it is stopped. {@link Protocol#stop} then returns all
      * of this member's later blocks, and none is lost.
      */
-    default boolean isOver() {
-        return false;
-    }
+    boolean isOver();
 
     /**
      * Installs a view that this member is in, or any view before that if it was {@linkplain DurableProtocol#resume
@@ -79,37 +77,15 @@ public interface ProtocolContext {
      * @return true if the record is stable; if not, the protocol must not agree yet, and asks again at the next
      *     {@link Protocol#flush}
      */
-    default boolean recordExclusion(Collection<MemberId> members) {
-        return true;
-    }
-
-    /**
-     * Withdraws {@link #recordExclusion} for a member that has learned of every decision that this one has agreed to. A new
-     * view or epoch has the same effect, so only a protocol that takes decisions within a view needs this.
-     */
-    default void includes(MemberId member) {}
-
-    /**
-     * Reports that the protocol has reorganized itself within the view, and now orders blocks without these members.
-     * They stay in the view, and deliver the same blocks later. Collections of {@linkplain Protocol#vote votes} may be
-     * lost, as in a view change.
-     *
-     * @param members empty if all members take part
-     */
-    default void bypassed(List<MemberId> members) {}
-
-    /**
-     * Reports the collected answers to a {@linkplain Protocol#vote vote}. This member's host writes them to the log.
-     */
-    void collected(Tally tally);
+    boolean recordExclusion(Collection<MemberId> members);
 
     /**
      * Reports that a read is now linearizable: this member has delivered everything that the group had acknowledged
-     * when {@link Protocol#readIndex} was called. A host that never calls that method need not implement this one.
+     * when {@link Protocol#readIndex} was called.
      *
      * @param index the last index delivered, which is not less than the last one acknowledged at that time
      */
-    default void readable(long token, long index) {}
+    void readable(long token, long index);
 
     /**
      * How long a protocol should wait for a member's answer before it works around that member, for example by electing
@@ -137,25 +113,4 @@ public interface ProtocolContext {
      * suspected.
      */
     void complain(MemberId peer, String why);
-
-    /**
-     * Asks for a call of {@link Protocol#flush}, or of {@link Protocol#prepare} before the start. Any thread may
-     * call this at any time, even after {@link Protocol#close}. It never blocks, and several requests may share one
-     * call. Only for a protocol that is not {@linkplain ProtocolFactory#isDeterministic deterministic}.
-     */
-    default void wakeUp() {
-        throw new IllegalStateException("a deterministic protocol has no threads");
-    }
-
-    /**
-     * Creates an empty directory in the node's data directory, which other users can't read. The protocol deletes it
-     * when it no longer needs it. If the process dies first, the node deletes it at its next start. Any thread may call
-     * this, and it may block. Only for a protocol that is not {@linkplain ProtocolFactory#isDeterministic
-     * deterministic}.
-     *
-     * @throws IOException if the data directory is not writable
-     */
-    default Path createTempDirectory() throws IOException {
-        throw new IllegalStateException("a deterministic protocol has no files");
-    }
 }

@@ -43,7 +43,7 @@ public interface ProtocolFactory {
 
     /**
      * False for an adapter whose engine has its own threads, clocks or files. The host then
-     * {@linkplain Protocol#prepare prepares} its instances, and creates none to warm up the JVM. The test kit runs them
+     * {@linkplain EngineProtocol#prepare prepares} its instances, and creates none to warm up the JVM. The test kit runs them
      * in real time, so a failure can't be replayed from a seed.
      */
     default boolean isDeterministic() {

@@ -28,9 +28,7 @@ public interface Transport extends AutoCloseable {
      * True if processes on other machines can reach the port and open links. A group uses such a transport only if a
      * security level protects it, or if its configuration says that it needs no protection.
      */
-    default boolean isExposed() {
-        return false;
-    }
+    boolean isExposed();
 
     /**
      * True if each peer has to prove its member name with a certificate, as in TLS. A group that is configured with

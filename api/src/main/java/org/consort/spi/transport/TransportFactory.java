@@ -17,7 +17,7 @@ public interface TransportFactory {
      *
      * @throws IllegalArgumentException for an unknown or invalid setting
      */
-    default void validate(Settings settings) {}
+    void validate(Settings settings);
 
     /**
      * Opens the transport on this node. It binds only the address that the settings name.

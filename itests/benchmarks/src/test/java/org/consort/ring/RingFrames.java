@@ -1,6 +1,7 @@
 package org.consort.ring;
 
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -12,8 +13,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VotingContext;
 import org.consort.spi.transport.Channel;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
@@ -84,7 +85,7 @@ public class RingFrames {
     }
 
     /** Counts deliveries. */
-    private static final class Delivered implements ProtocolContext {
+    private static final class Delivered implements VotingContext {
 
         private long last;
 
@@ -121,6 +122,19 @@ public class RingFrames {
         @Override
         public void collected(Tally tally) {
             throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean isOver() {
+            return false;
+        }
+
+        @Override
+        public void readable(long token, long index) {}
+
+        @Override
+        public boolean recordExclusion(Collection<MemberId> members) {
+            return true;
         }
 
         @Override

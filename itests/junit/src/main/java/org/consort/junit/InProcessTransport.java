@@ -35,9 +35,18 @@ final class InProcessTransport implements Transport, TransportFactory {
     }
 
     @Override
+    public boolean isExposed() {
+        return false;
+    }
+
+    @Override
     public String address() {
         return name;
     }
+
+    /** This transport has no settings, and ignores those of the transport that it stands in for. */
+    @Override
+    public void validate(Settings settings) {}
 
     @Override
     public Transport open(Settings settings) {

@@ -8,6 +8,7 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
+import org.consort.spi.model.MemoryBudget;
 import org.consort.spi.model.StateMachineContext;
 
 /** Passes calls on to the context of a state machine. A test overrides the calls that it intercepts. */
@@ -67,6 +68,21 @@ abstract class ForwardingContext implements StateMachineContext {
     @Override
     public void submitUntilOrdered(ByteBuffer payload) {
         context.submitUntilOrdered(payload);
+    }
+
+    @Override
+    public long appliedIndex() {
+        return context.appliedIndex();
+    }
+
+    @Override
+    public <T> CompletableFuture<T> future() {
+        return context.future();
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return context.memory();
     }
 
     @Override

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.consort.MemberId;
@@ -14,10 +16,12 @@ import org.consort.ring.RingFactory;
 import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.BypassContext;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VotingContext;
 import org.consort.spi.transport.Channel;
 import org.consort.testkit.check.Linearizability;
 import org.consort.testkit.check.Liveness;
@@ -128,7 +132,7 @@ class ReadsTest {
             FlawedContext bent = new FlawedContext(context, bug);
             Protocol machine = sound.create(settings, self, bent);
             return (Protocol) Proxy.newProxyInstance(
-                    Protocol.class.getClassLoader(), new Class<?>[] {Protocol.class}, (proxy, method, arguments) -> {
+                    Protocol.class.getClassLoader(), machine.getClass().getInterfaces(), (proxy, method, arguments) -> {
                         if (method.getName().equals("readIndex")) {
                             return bent.readIndex(machine, (Long) arguments[0], (Long) arguments[1]);
                         }
@@ -142,7 +146,7 @@ class ReadsTest {
     }
 
     /** What the machine does, with the bug. */
-    private static final class FlawedContext implements ProtocolContext {
+    private static final class FlawedContext implements VotingContext, BypassContext {
         private final ProtocolContext context;
         private final Bug bug;
         private final Set<Long> open = new HashSet<>();
@@ -203,7 +207,27 @@ class ReadsTest {
 
         @Override
         public void collected(Tally tally) {
-            context.collected(tally);
+            ((VotingContext) context).collected(tally);
+        }
+
+        @Override
+        public void includes(MemberId member) {
+            ((BypassContext) context).includes(member);
+        }
+
+        @Override
+        public void bypassed(List<MemberId> members) {
+            ((BypassContext) context).bypassed(members);
+        }
+
+        @Override
+        public boolean recordExclusion(Collection<MemberId> members) {
+            return context.recordExclusion(members);
+        }
+
+        @Override
+        public boolean isOver() {
+            return context.isOver();
         }
 
         @Override

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -277,6 +278,11 @@ final class JvmWarmup {
 
         @Override
         public void collected(Tally tally) {}
+
+        @Override
+        public boolean recordExclusion(Collection<MemberId> members) {
+            return true;
+        }
 
         @Override
         public void readable(long token) {}

@@ -11,9 +11,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.consort.Group.State;
 import org.consort.MemberId;
+import org.consort.host.kernel.modules.HostContext;
 import org.consort.host.kernel.modules.ProtocolGuard;
 import org.consort.spi.Settings;
-import org.consort.spi.protocol.DurableContext;
 import org.consort.spi.protocol.ProtocolContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -97,8 +97,8 @@ class HangDetectorTest {
     }
 
     private void inProtocol(Consumer<ProtocolContext> code) {
-        var context = (DurableContext) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {DurableContext.class}, (proxy, method, arguments) -> {
+        var context = (HostContext) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {HostContext.class}, (proxy, method, arguments) -> {
                     host.run();
                     return null;
                 });

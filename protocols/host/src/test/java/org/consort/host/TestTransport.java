@@ -56,6 +56,11 @@ final class TestTransport implements Transport {
     }
 
     @Override
+    public boolean isExposed() {
+        return false;
+    }
+
+    @Override
     public String address() {
         return address;
     }

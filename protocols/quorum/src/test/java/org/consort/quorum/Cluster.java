@@ -5,6 +5,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,7 +24,6 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel.Offer;
 
 /**
@@ -291,7 +291,14 @@ final class Cluster {
         }
 
         @Override
-        public void collected(Tally tally) {}
+        public boolean isOver() {
+            return false;
+        }
+
+        @Override
+        public boolean recordExclusion(Collection<MemberId> members) {
+            return true;
+        }
 
         @Override
         public void complain(MemberId peer, String why) {

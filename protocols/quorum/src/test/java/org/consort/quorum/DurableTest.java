@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.consort.Delivery;
@@ -22,7 +23,6 @@ import org.consort.spi.protocol.DurableContext;
 import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,7 +114,17 @@ class DurableTest {
         public void stalled(String why) {}
 
         @Override
-        public void collected(Tally tally) {}
+        public boolean isOver() {
+            return false;
+        }
+
+        @Override
+        public void readable(long token, long index) {}
+
+        @Override
+        public boolean recordExclusion(Collection<MemberId> members) {
+            return true;
+        }
 
         @Override
         public void complain(MemberId peer, String why) {}

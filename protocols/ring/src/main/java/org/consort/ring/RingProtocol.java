@@ -13,10 +13,10 @@ import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.GatedContext;
-import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.SendWindow;
 import org.consort.spi.protocol.UndeliveredTail;
+import org.consort.spi.protocol.VotingProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The protocol is a sequence of {@link RingView}s, at least one for each view. A ring bypasses members that do not
  * answer. See {@code docs/internals/ring.md}.
  */
-final class RingProtocol implements Protocol {
+final class RingProtocol implements VotingProtocol {
 
     private static final String LEFT_OUT = "the other members continued without this member";
 

@@ -10,7 +10,7 @@ import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.GatedContext;
 
 /**
  * One ring at one member, from its installation to the decision on how it ends. A view has one ring, and another for
@@ -25,7 +25,7 @@ final class RingView {
 
     private final RingTopology topology;
     private final MemberStatus status;
-    private final ProtocolContext context;
+    private final GatedContext context;
     private final ViewChangeSender sender;
     private final ViewLog log;
     private final DataFrame data;
@@ -58,7 +58,7 @@ final class RingView {
 
     /** The state that all rings of one protocol instance share. */
     record Shared(
-            RingSettings settings, MemberStatus status, ReadIndex reads, BacklogLimit limit, ProtocolContext context) {}
+            RingSettings settings, MemberStatus status, ReadIndex reads, BacklogLimit limit, GatedContext context) {}
 
     RingView(RingTopology topology, long nextIndex, Shared shared) {
         this.topology = topology;

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VotingContext;
 import org.consort.spi.transport.Channel;
 
 /**
@@ -32,7 +32,7 @@ final class VoteCollector {
     private static final Long UNTIMED = Long.MAX_VALUE;
 
     private final RingTopology ring;
-    private final ProtocolContext context;
+    private final VotingContext context;
     private final RingId wire;
     private final Map<Long, ByteBuffer> own = bounded();
     private final Map<Long, Long> dueNanos = bounded();
@@ -40,7 +40,7 @@ final class VoteCollector {
     private final Map<Long, Map<Integer, ByteBuffer>> passedOn = bounded();
     private final Map<Long, Map<Integer, ByteBuffer>> unsent = bounded();
 
-    VoteCollector(RingTopology ring, ProtocolContext context) {
+    VoteCollector(RingTopology ring, VotingContext context) {
         this.ring = ring;
         this.context = context;
         this.wire = ring.id();

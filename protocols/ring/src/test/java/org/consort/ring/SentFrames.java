@@ -2,17 +2,19 @@ package org.consort.ring;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.BypassContext;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VotingContext;
 import org.consort.spi.transport.Channel;
 
 /** Records the kinds of the frames that were sent, and why the protocol stalls. */
-class SentFrames implements ProtocolContext {
+class SentFrames implements VotingContext, BypassContext {
 
     final List<Integer> kinds = new ArrayList<>();
     String stalled = "";
@@ -68,6 +70,25 @@ class SentFrames implements ProtocolContext {
 
     @Override
     public void collected(Tally tally) {}
+
+    @Override
+    public boolean isOver() {
+        return false;
+    }
+
+    @Override
+    public void readable(long token, long index) {}
+
+    @Override
+    public boolean recordExclusion(Collection<MemberId> members) {
+        return true;
+    }
+
+    @Override
+    public void includes(MemberId member) {}
+
+    @Override
+    public void bypassed(List<MemberId> members) {}
 
     @Override
     public void complain(MemberId peer, String why) {}

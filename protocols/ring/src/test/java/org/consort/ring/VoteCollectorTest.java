@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
+import org.consort.spi.protocol.VotingProtocol;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.ProtocolSim;
 import org.consort.testkit.sim.Schedule;
@@ -33,7 +34,7 @@ class VoteCollectorTest {
             }
             boolean entered = body.get(0) == MessageKind.HELLO && body.get(9) == 2;
             if (entered && asked.add(from.name())) {
-                sim.call(from.name(), machine -> machine.vote(BALLOT, ByteBuffer.wrap(new byte[] {1})));
+                sim.call(from.name(), machine -> ((VotingProtocol) machine).vote(BALLOT, ByteBuffer.wrap(new byte[] {1})));
             }
         });
         sim.inject(new Fault.Join("d"));

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.EngineContext;
 import org.consort.spi.transport.Channel;
 
 /** Sends frames. Only the group's thread may use the transport, so those of other threads wait here. */
@@ -23,10 +23,10 @@ final class Outbox {
     /** Each call of Ratis has at most one frame here, so the queue is bounded by the number of calls. */
     private final Queue<Envelope> queue = new ConcurrentLinkedQueue<>();
 
-    private final ProtocolContext context;
+    private final EngineContext context;
     private final long timeline;
 
-    Outbox(ProtocolContext context, long timeline) {
+    Outbox(EngineContext context, long timeline) {
         this.context = context;
         this.timeline = timeline;
     }

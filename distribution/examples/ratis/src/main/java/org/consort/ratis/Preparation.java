@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import org.consort.MemberId;
-import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.EngineContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +21,12 @@ final class Preparation {
 
     private final RatisSettings settings;
     private final MemberId self;
-    private final ProtocolContext context;
+    private final EngineContext context;
     private final Workers workers;
     private final CompletableFuture<Boolean> diskChecked = new CompletableFuture<>();
     private @Nullable RatisServer trial;
 
-    Preparation(RatisSettings settings, MemberId self, ProtocolContext context, Workers workers) {
+    Preparation(RatisSettings settings, MemberId self, EngineContext context, Workers workers) {
         this.settings = settings;
         this.self = self;
         this.context = context;

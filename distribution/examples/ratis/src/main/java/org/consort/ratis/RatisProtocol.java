@@ -22,9 +22,9 @@ import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.EngineProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.GatedContext;
-import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.consort.spi.transport.Channel;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * there, and delivers it unless the {@link OrderingState} has seen it before.
  */
 @SuppressWarnings("NullAway.Init") // The host calls start before the methods that need its fields.
-final class RatisProtocol implements Protocol {
+final class RatisProtocol implements EngineProtocol {
 
     private final RatisSettings settings;
     private final MemberId self;

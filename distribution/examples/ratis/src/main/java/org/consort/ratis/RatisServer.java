@@ -41,7 +41,7 @@ import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.function.CheckedFunction;
 import org.consort.MemberId;
 import org.consort.spi.Blocking;
-import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.EngineContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +61,7 @@ final class RatisServer {
     }
 
     private final RatisSettings settings;
-    private final ProtocolContext context;
+    private final EngineContext context;
     private final ExecutorService worker;
     private final RaftPeerId self;
     private final RaftGroupId group;
@@ -78,7 +78,7 @@ final class RatisServer {
     private long lastCall;
     private boolean mayCampaign = true;
 
-    RatisServer(RatisSettings settings, MemberId self, UUID group, ProtocolContext context, ExecutorService worker) {
+    RatisServer(RatisSettings settings, MemberId self, UUID group, EngineContext context, ExecutorService worker) {
         this.settings = settings;
         this.context = context;
         this.worker = worker;

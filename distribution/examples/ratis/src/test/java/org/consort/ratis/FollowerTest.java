@@ -24,7 +24,7 @@ import org.apache.ratis.util.ProtoUtils;
 import org.consort.MemberId;
 import org.consort.internal.FileTrees;
 import org.consort.processes.Await;
-import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.EngineContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,8 +47,8 @@ class FollowerTest {
 
     FollowerTest(@TempDir Path folder) {
         Path files = folder.resolve("log");
-        var context = (ProtocolContext) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {ProtocolContext.class}, (proxy, method, args) -> files);
+        var context = (EngineContext) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {EngineContext.class}, (proxy, method, args) -> files);
         directory = files;
         server = new RatisServer(SETTINGS, SELF, group, context, worker);
         server.start(List.of(LEADER, SELF), new FrameRpc(new Outbox(context, 0), SETTINGS));

@@ -69,7 +69,7 @@ public final class FaultyProtocol implements BundleActivator {
                 return !stalled.get() && real.canSubmit();
             };
             return (Protocol)
-                    Proxy.newProxyInstance(Protocol.class.getClassLoader(), new Class<?>[] {Protocol.class}, faults);
+                    Proxy.newProxyInstance(Protocol.class.getClassLoader(), real.getClass().getInterfaces(), faults);
         }
     }
 }

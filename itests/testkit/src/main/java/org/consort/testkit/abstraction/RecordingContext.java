@@ -18,6 +18,7 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
+import org.consort.spi.model.MemoryBudget;
 import org.consort.spi.model.StateMachineContext;
 
 /**
@@ -253,6 +254,21 @@ public class RecordingContext implements StateMachineContext {
     /** Advances both clocks, which start at 0 and otherwise stand still. */
     public void advanceClocks(Duration time) {
         nanos += time.toNanos();
+    }
+
+    @Override
+    public long appliedIndex() {
+        return 0;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> future() {
+        return new CompletableFuture<>();
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return MemoryBudget.NOMINAL;
     }
 
     @Override

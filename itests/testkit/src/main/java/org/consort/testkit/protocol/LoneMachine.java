@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.consort.Delivery;
@@ -17,18 +18,21 @@ import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.BypassContext;
+import org.consort.spi.protocol.EngineContext;
+import org.consort.spi.protocol.EngineProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VotingContext;
 import org.consort.spi.transport.Channel.Offer;
 import org.consort.testkit.sim.SentFrame;
 import org.consort.testkit.sim.SlabLedger;
 import org.consort.testkit.sim.VirtualClock;
 
 /** One machine alone: the other members of its view are silent. Each block's first 8 bytes are its number. */
-final class LoneMachine implements ProtocolContext {
+final class LoneMachine implements VotingContext, BypassContext, EngineContext {
 
     private static final long MILLI = 1_000_000;
     private static final int WAIT_MILLIS = 20_000;
@@ -70,7 +74,7 @@ final class LoneMachine implements ProtocolContext {
 
     private void prepare() {
         try {
-            for (int i = 0; !machine.prepare(); i++) {
+            for (int i = 0; machine instanceof EngineProtocol engine && !engine.prepare(); i++) {
                 assertTrue(i < WAIT_MILLIS, "the protocol is not prepared in time");
                 now += MILLI;
                 clock.runUntil(now);
@@ -179,6 +183,20 @@ final class LoneMachine implements ProtocolContext {
 
     @Override
     public void collected(Tally tally) {}
+
+    @Override
+    public void readable(long token, long index) {}
+
+    @Override
+    public boolean recordExclusion(Collection<MemberId> members) {
+        return true;
+    }
+
+    @Override
+    public void includes(MemberId member) {}
+
+    @Override
+    public void bypassed(List<MemberId> members) {}
 
     @Override
     public void complain(MemberId peer, String why) {}

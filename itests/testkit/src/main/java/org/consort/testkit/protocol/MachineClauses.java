@@ -17,6 +17,7 @@ import org.consort.spi.Settings;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VotingProtocol;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
 import org.consort.testkit.sim.ByVotes;
@@ -255,7 +256,7 @@ abstract class MachineClauses extends ProtocolSuite {
             sim.call(
                     name,
                     (Protocol machine) ->
-                            collects.put(name, machine.vote(9, ByteBuffer.wrap(new byte[] {(byte) name.charAt(0)}))));
+                            collects.put(name, machine instanceof VotingProtocol voting && voting.vote(9, ByteBuffer.wrap(new byte[] {(byte) name.charAt(0)}))));
         }
         run(sim, 300);
         if (collects.containsValue(true)) {

@@ -3,13 +3,16 @@ package org.consort.testkit.sim;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.DurableProtocol;
+import org.consort.spi.protocol.EngineProtocol;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.spi.protocol.VotingProtocol;
 
 /**
  * Runs a test's code before each call of a protocol, for example to throw an exception or to hang.
@@ -44,7 +47,9 @@ public record InterceptedProtocol(String type, ProtocolFactory real, BiConsumer<
         Protocol protocol = real.create(settings, self, context);
         return (Protocol) Proxy.newProxyInstance(
                 Protocol.class.getClassLoader(),
-                new Class<?>[] {protocol instanceof DurableProtocol ? DurableProtocol.class : Protocol.class},
+                Stream.of(Protocol.class, DurableProtocol.class, VotingProtocol.class, EngineProtocol.class)
+                        .filter(ability -> ability.isInstance(protocol))
+                        .toArray(Class<?>[]::new),
                 (proxy, method, arguments) -> {
                     before.accept(self.name(), method.getName());
                     try {

@@ -20,16 +20,18 @@ import org.consort.spi.Frame;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.BypassContext;
+import org.consort.spi.protocol.EngineContext;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VotingContext;
 import org.consort.spi.transport.Channel.Offer;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
 
 /** One incarnation of a process in a {@link ProtocolSim}: as much of a host as a bare protocol machine needs. */
-final class MinimalHost implements ProtocolContext, SimEndpoint {
+final class MinimalHost implements VotingContext, BypassContext, EngineContext, SimEndpoint {
 
     private static final int HEADER = Integer.BYTES;
     private static final int OWN_BYTES = 5;
@@ -344,6 +346,11 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
         sim.history().add(new Event.Delivered(id, tag, firstIndex, block.entries(), epoch, state));
         sim.trace(() -> id + " delivered " + tag + " at " + firstIndex);
         submitter.delivered(tag);
+    }
+
+    @Override
+    public boolean isOver() {
+        return false;
     }
 
     @Override

@@ -40,6 +40,11 @@ final class SimTransport implements Transport {
     }
 
     @Override
+    public boolean isExposed() {
+        return false;
+    }
+
+    @Override
     public String address() {
         return address;
     }

@@ -420,7 +420,7 @@ public final class CrashReports implements MembershipListener {
         return recordedLeftOut.containsAll(members);
     }
 
-    /** See {@link org.consort.spi.protocol.ProtocolContext#includes}. */
+    /** See {@link org.consort.spi.protocol.BypassContext#includes}. */
     public void includes(MemberId member) {
         if (leftOut.remove(member)) {
             recordedLeftOut.remove(member);

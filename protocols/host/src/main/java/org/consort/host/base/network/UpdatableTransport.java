@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class UpdatableTransport implements Transport {
 
     private final String name;
+    private volatile boolean isExposed;
     private volatile boolean verifiesNames;
     private volatile String type;
     private volatile String address;
@@ -21,6 +22,7 @@ public final class UpdatableTransport implements Transport {
 
     public UpdatableTransport(String name, Transport transport, GroupSecurity security) {
         this.name = name;
+        this.isExposed = transport.isExposed();
         this.verifiesNames = transport.verifiesNames();
         this.security = security;
         this.type = transport.type();
@@ -42,6 +44,11 @@ public final class UpdatableTransport implements Transport {
     @Override
     public String address() {
         return address;
+    }
+
+    @Override
+    public boolean isExposed() {
+        return isExposed;
     }
 
     @Override
@@ -87,6 +94,7 @@ public final class UpdatableTransport implements Transport {
      * have ended.
      */
     public synchronized void enter(Transport next) {
+        isExposed = next.isExposed();
         verifiesNames = next.verifiesNames();
         type = next.type();
         address = next.address();

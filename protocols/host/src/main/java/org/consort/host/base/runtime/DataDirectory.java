@@ -87,7 +87,7 @@ public final class DataDirectory {
         }
     }
 
-    /** See {@link org.consort.spi.protocol.ProtocolContext#createTempDirectory}. */
+    /** See {@link org.consort.spi.protocol.EngineContext#createTempDirectory}. */
     public Path createTempDirectory() throws IOException {
         try {
             PrivateDirectory.create(path);

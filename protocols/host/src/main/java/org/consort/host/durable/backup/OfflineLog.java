@@ -2,6 +2,7 @@ package org.consort.host.durable.backup;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,6 @@ import org.consort.spi.protocol.DurableContext;
 import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
@@ -207,7 +207,13 @@ public final class OfflineLog {
         public void stalled(String why) {}
 
         @Override
-        public void collected(Tally tally) {}
+        public void readable(long token, long index) {}
+
+        @Override
+        public boolean recordExclusion(Collection<MemberId> members) {
+            // Nothing is recorded offline, so the protocol must not agree to any decision.
+            return false;
+        }
 
         @Override
         public void complain(MemberId peer, String why) {}

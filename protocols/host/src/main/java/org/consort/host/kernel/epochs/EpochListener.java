@@ -11,10 +11,14 @@ import org.consort.host.base.network.NetworkPath;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.BypassContext;
+import org.consort.spi.protocol.DurableContext;
+import org.consort.spi.protocol.EngineContext;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VoterSet;
+import org.consort.spi.protocol.VotingContext;
 import org.consort.spi.transport.Channel;
 
 /** What a member's protocol instances report to it, and ask of it. */
@@ -46,22 +50,20 @@ public interface EpochListener {
     /** See {@link ProtocolContext#stalled}. */
     void stalled(String why);
 
-    /** See {@link ProtocolContext#collected}. */
+    /** See {@link VotingContext#collected}. */
     void collected(Tally tally);
 
     /** See {@link ProtocolContext#readable}; of the current epoch. */
     void readable(long token);
 
-    /** See {@link ProtocolContext#includes}. */
+    /** See {@link BypassContext#includes}. */
     default void includes(MemberId member) {}
 
-    /** See {@link ProtocolContext#bypassed}. */
+    /** See {@link BypassContext#bypassed}. */
     default void bypassed(List<MemberId> members) {}
 
     /** See {@link ProtocolContext#recordExclusion}. */
-    default boolean recordExclusion(Collection<MemberId> members) {
-        return true;
-    }
+    boolean recordExclusion(Collection<MemberId> members);
 
     /** See {@link ProtocolContext#complain}. */
     void complain(MemberId peer, String why);
@@ -81,10 +83,10 @@ public interface EpochListener {
         return Optional.empty();
     }
 
-    /** See {@link ProtocolContext#wakeUp}. Any thread. */
+    /** See {@link EngineContext#wakeUp}. Any thread. */
     default void wakeUp() {}
 
-    /** See {@link ProtocolContext#createTempDirectory}. Any thread. */
+    /** See {@link EngineContext#createTempDirectory}. Any thread. */
     default Path createTempDirectory() throws IOException {
         throw new IOException("this member has no data directory");
     }

@@ -20,15 +20,17 @@ import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.runtime.InvariantViolation;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.host.kernel.modules.GuardedProtocol;
+import org.consort.host.kernel.modules.HostContext;
 import org.consort.host.kernel.modules.ProtocolGuard;
 import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.DurableContext;
 import org.consort.spi.protocol.DurableProtocol;
+import org.consort.spi.protocol.EngineProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VoterSet;
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class Epochs {
 
     /** One instance and its epoch. */
-    private final class Epoch implements DurableContext {
+    private final class Epoch implements HostContext {
         final long number;
         final List<Block> deliveredTooLate = new ArrayList<>();
         final ResolvedStack stack;
@@ -341,7 +343,7 @@ public final class Epochs {
     /**
      * Creates the instance of the next epoch, idle: any failure then occurs before anything has changed.
      *
-     * @return false if the instance is not {@linkplain Protocol#prepare ready} yet; call again with the same stack
+     * @return false if the instance is not {@linkplain EngineProtocol#prepare ready} yet; call again with the same stack
      * @throws IOException if it never will be
      */
     public boolean prepare(ResolvedStack stack, View view, long nowNanos) throws IOException {
@@ -353,7 +355,7 @@ public final class Epochs {
             prepared = next;
             prepareDeadlineNanos = nowNanos + TimeUnit.SECONDS.toNanos(PREPARE_SECONDS);
         }
-        boolean isReady = stack.factory().isDeterministic() || next.protocol().prepare();
+        boolean isReady = stack.factory().isDeterministic() || !(next.protocol() instanceof EngineProtocol engine) || engine.prepare();
         if (!isReady && nowNanos >= prepareDeadlineNanos) {
             throw new IOException("it was not ready within " + PREPARE_SECONDS + " s");
         }

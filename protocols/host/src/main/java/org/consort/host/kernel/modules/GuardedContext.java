@@ -8,7 +8,6 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.DurableContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VoterSet;
@@ -18,7 +17,7 @@ import org.consort.spi.transport.Channel;
  * Passes a protocol's calls to the host across a {@link ProtocolGuard}, unless they have no effect. Calls on the hot
  * path allocate nothing.
  */
-record GuardedContext(DurableContext host, ProtocolFactory factory, ProtocolGuard guard) implements DurableContext {
+record GuardedContext(HostContext host, ProtocolFactory factory, ProtocolGuard guard) implements HostContext {
 
     private void run(Runnable method) {
         guard.exit();

@@ -15,15 +15,17 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.DurableProtocol;
+import org.consort.spi.protocol.EngineProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.UndeliveredTail;
+import org.consort.spi.protocol.VotingProtocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Passes the host's calls to a protocol across a {@link ProtocolGuard}. Calls on the hot path allocate nothing. */
-public final class GuardedProtocol implements DurableProtocol {
+public final class GuardedProtocol implements DurableProtocol, VotingProtocol, EngineProtocol {
 
     private static final Logger LOG = LoggerFactory.getLogger(GuardedProtocol.class);
 
@@ -99,7 +101,7 @@ public final class GuardedProtocol implements DurableProtocol {
     public boolean prepare() throws IOException {
         guard.enter(factory);
         try {
-            return protocol.prepare();
+            return !(protocol instanceof EngineProtocol engine) || engine.prepare();
         } finally {
             guard.exit();
         }
@@ -211,7 +213,7 @@ public final class GuardedProtocol implements DurableProtocol {
 
     @Override
     public boolean vote(long voteId, ByteBuffer answer) {
-        return call(() -> protocol.vote(voteId, answer));
+        return protocol instanceof VotingProtocol voting && call(() -> voting.vote(voteId, answer));
     }
 
     @Override

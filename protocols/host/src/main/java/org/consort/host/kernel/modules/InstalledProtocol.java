@@ -8,6 +8,7 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
+import org.consort.spi.protocol.EngineProtocol;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -41,7 +42,7 @@ public final class InstalledProtocol implements ProtocolFactory {
         return "protocol '" + factory.type() + "' (" + origin + ")";
     }
 
-    /** Says why an instance could not be created or {@linkplain Protocol#prepare prepared}, for operators. */
+    /** Says why an instance could not be created or {@linkplain EngineProtocol#prepare prepared}, for operators. */
     public static String describeFailure(ProtocolFactory factory, Throwable e) {
         boolean isRefusal = e.getClass() == IOException.class || e.getClass() == IllegalArgumentException.class;
         return describe(factory) + " can't be created: " + (isRefusal ? e.getMessage() : e);

@@ -7,7 +7,6 @@ import java.util.function.BiConsumer;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
-import org.consort.spi.protocol.DurableContext;
 import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -66,7 +65,7 @@ public final class ProtocolGuard {
     }
 
     /** Creates a protocol that the member needs. An exception counts as a failure of the protocol. */
-    public Protocol create(ProtocolFactory factory, Settings settings, MemberId self, DurableContext context) {
+    public Protocol create(ProtocolFactory factory, Settings settings, MemberId self, HostContext context) {
         try {
             return prepare(factory, settings, self, context);
         } catch (Exception | Error e) {
@@ -76,7 +75,7 @@ public final class ProtocolGuard {
     }
 
     /** Creates a protocol that the member can do without. */
-    public Protocol prepare(ProtocolFactory factory, Settings settings, MemberId self, DurableContext context) {
+    public Protocol prepare(ProtocolFactory factory, Settings settings, MemberId self, HostContext context) {
         enter(factory);
         try {
             Protocol made = factory.create(settings, self, new GuardedContext(context, factory, this));

@@ -20,8 +20,8 @@ import org.consort.host.kernel.submission.SubmissionQueue;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
-import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VotingProtocol;
 
 /**
  * Makes sure that this member's answer to every vote gets into the log: by the protocol's collection if it collects, or
@@ -73,8 +73,7 @@ public final class VoteAnswers implements MembershipListener {
     public void flush() {
         while (!unsent.isEmpty() && context.isServing()) {
             Map.Entry<Long, byte[]> answer = unsent.remove();
-            Protocol protocol = epochs.protocolOrNull();
-            boolean collects = protocol != null && protocol.vote(answer.getKey(), ByteBuffer.wrap(answer.getValue()));
+            boolean collects = epochs.protocolOrNull() instanceof VotingProtocol voting && voting.vote(answer.getKey(), ByteBuffer.wrap(answer.getValue()));
             if (!collects && answer.getValue().length > 0) {
                 submitOwn(answer.getKey(), answer.getValue());
             }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.consort.Delivery;
@@ -75,6 +76,11 @@ class EpochsTest {
 
         @Override
         public void collected(Tally tally) {}
+
+        @Override
+        public boolean recordExclusion(Collection<MemberId> members) {
+            return true;
+        }
 
         @Override
         public void readable(long token) {}
