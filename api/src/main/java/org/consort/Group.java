@@ -366,7 +366,7 @@ public interface Group extends Messenger {
     GroupSpi spi();
 
     /** The group's counters, gauges and settings, sorted by name. */
-    Map<String, String> statistics();
+    Statistics statistics();
 
     /**
      * Makes a graceful {@link #leave} wait until the registration is closed, but no longer than {@code leave.grace.ms}.

@@ -4,11 +4,14 @@ package org.consort;
  * Which operations of a module a group may use. A level is the minor number of a wire version. See
  * {@link GroupAdmin#raiseVersionLevels}.
  *
- * @param module the name of a model, or {@code host}
+ * @param module the name of a model, or {@link #HOST}
  * @param level the group's level, or {@link #NONE}
  * @param installed the highest level that this node supports
  */
 public record VersionLevel(String module, int level, int installed) {
+
+    /** The name of the module that is not a model. */
+    public static final String HOST = "host";
 
     /**
      * The level of a model that was installed after the group was bootstrapped. It accepts no entries until the levels

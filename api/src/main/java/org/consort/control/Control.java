@@ -1,5 +1,6 @@
 package org.consort.control;
 
+import org.consort.Statistics;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.NotExecutedException;
@@ -77,5 +78,5 @@ public interface Control {
     History history();
 
     /** The model's statistics, sorted by name. */
-    Map<String, String> statistics();
+    Statistics statistics();
 }

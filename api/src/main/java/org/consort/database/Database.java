@@ -1,5 +1,6 @@
 package org.consort.database;
 
+import org.consort.Statistics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -281,5 +282,5 @@ public interface Database {
     CompletableFuture<Long> watchProgress();
 
     /** The model's statistics, sorted by name. */
-    Map<String, String> statistics();
+    Statistics statistics();
 }

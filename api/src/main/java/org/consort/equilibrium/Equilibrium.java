@@ -1,5 +1,6 @@
 package org.consort.equilibrium;
 
+import org.consort.Statistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -110,7 +111,7 @@ public interface Equilibrium {
     Registration register(String name, MoveFunction function);
 
     /** The model's statistics, sorted by name. */
-    Map<String, String> statistics();
+    Statistics statistics();
 
     /** Returns an object for one agreement, with its name and kind. */
     default <T> Agreement<T> agreement(String name, AgreementKind<T> kind) {

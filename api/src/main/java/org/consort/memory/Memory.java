@@ -1,5 +1,6 @@
 package org.consort.memory;
 
+import org.consort.Statistics;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.ConsortException;
@@ -126,5 +127,5 @@ public interface Memory {
     Receipt position();
 
     /** The model's statistics, sorted by name. */
-    Map<String, String> statistics();
+    Statistics statistics();
 }

@@ -1,5 +1,6 @@
 package org.consort.service;
 
+import org.consort.Statistics;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Map;
@@ -161,5 +162,5 @@ public interface Services {
     ValueEncoding encoding();
 
     /** The model's statistics, sorted by name. */
-    Map<String, String> statistics();
+    Statistics statistics();
 }

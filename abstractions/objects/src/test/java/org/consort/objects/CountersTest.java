@@ -94,7 +94,7 @@ class CountersTest {
         Database database = consort.group("c").get(Database.class);
         Caller.awaitAt(
                 consort.group("c"),
-                () -> database.statistics().get("database.watches").equals("1"));
+                () -> database.statistics().text("database.watches").equals("1"));
         consort.stop("c");
         assertInstanceOf(NotExecutedException.class, waiter.failure());
     }

@@ -152,7 +152,7 @@ class DistributedMapTest {
         List<Caller<?>> waiting = new ArrayList<>();
         Database database = consort.group("a").get(Database.class);
         LongSupplier refused =
-                () -> Long.parseLong(requireNonNull(database.statistics().get("database.refused")));
+                () -> database.statistics().number("database.refused");
 
         Long result = slow.compute("k", (key, old) -> {
             assertEquals(caller, Thread.currentThread());

@@ -1,5 +1,6 @@
 package org.consort.spi.protocol;
 
+import org.consort.Statistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -174,5 +175,5 @@ public interface Protocol {
      * member that decides the order, or {@code none}), {@code TYPE.window.bytes} (maximum size of this member's blocks
      * in flight), {@code TYPE.window.used.bytes}, and {@code TYPE.resent.blocks}.
      */
-    Map<String, String> statistics();
+    Statistics statistics();
 }

@@ -1,5 +1,6 @@
 package org.consort.spi.transport;
 
+import org.consort.Statistics;
 import java.util.Map;
 
 /**
@@ -41,8 +42,8 @@ public interface Transport extends AutoCloseable {
     /**
      * Statistics since the transport was opened, for operators and for monitoring. The names depend on the transport.
      */
-    default Map<String, String> statistics() {
-        return Map.of();
+    default Statistics statistics() {
+        return Statistics.NONE;
     }
 
     /**

@@ -1,5 +1,6 @@
 package org.consort.demo;
 
+import org.consort.Statistics;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -162,10 +163,10 @@ public final class DemoMember implements GroupListener {
      * how long the last one paused deliveries.
      */
     private String pauses() {
-        Map<String, String> statistics = group.statistics();
+        Statistics statistics = group.statistics();
         return group.stack().protocol()
-                + " " + statistics.getOrDefault("stack.pause.count", "0")
-                + " " + statistics.getOrDefault("stack.pause.last.us", "0");
+                + " " + statistics.text("stack.pause.count", "0")
+                + " " + statistics.text("stack.pause.last.us", "0");
     }
 
     /** Answers {@code NUMBER=yes|no …}. */

@@ -1,5 +1,6 @@
 package org.consort.benchmarks;
 
+import org.consort.Statistics;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
@@ -89,12 +90,12 @@ final class ConsortAdapter implements ProductAdapter {
 
     @Override
     public Map<String, Long> disruptions() {
-        Map<String, String> statistics = group.statistics();
+        Statistics statistics = group.statistics();
         return Map.of(
                 "elections",
-                        Long.parseLong(statistics.getOrDefault(group.stack().protocol() + ".term", "0")),
+                        statistics.number(group.stack().protocol() + ".term", 0),
                 "view_changes", group.view().number(),
-                "bypasses", Long.parseLong(statistics.getOrDefault("ring.bypasses", "0")));
+                "bypasses", statistics.number("ring.bypasses", 0));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.consort.benchmarks;
 
+import org.consort.Statistics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -82,9 +83,9 @@ final class ConsortApiAdapter implements ProductAdapter {
 
     @Override
     public String pauses() {
-        Map<String, String> statistics = group.statistics();
+        Statistics statistics = group.statistics();
         return Stream.of("count", "p50.us", "p90.us", "p99.us", "max.us")
-                .map(name -> name + ":" + statistics.getOrDefault("stack.pause." + name, "none"))
+                .map(name -> name + ":" + statistics.text("stack.pause." + name, "none"))
                 .collect(Collectors.joining(","));
     }
 

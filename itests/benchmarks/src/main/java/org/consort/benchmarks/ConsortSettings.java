@@ -1,5 +1,6 @@
 package org.consort.benchmarks;
 
+import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,18 +70,11 @@ final class ConsortSettings {
 
     /** False while Raft elects; statistics are up to a second old. */
     static boolean knowsLeader(Group group) {
-        return !group.statistics().getOrDefault(leaderKey(group), "").equals("none");
+        return group.status().leader().isPresent();
     }
 
     /** Raft's leader, or the member that numbers the ring's messages. */
     static boolean isLeader(Group group) {
-        String leader = group.statistics().get(leaderKey(group));
-        return leader == null
-                ? group.view().oldest().id().equals(group.self())
-                : leader.equals(group.self().toString());
-    }
-
-    private static String leaderKey(Group group) {
-        return group.stack().protocol() + ".leader";
+        return group.status().leader().equals(Optional.of(group.self()));
     }
 }

@@ -128,7 +128,7 @@ class TransportMigrationTest {
         }
         for (Group group : groups) {
             assertEquals(3, group.view().size());
-            assertEquals("0", group.statistics().get("rejoins"), "nobody fell out: " + group.statistics());
+            assertEquals(0, group.statistics().number("rejoins"), "nobody fell out: " + group.statistics());
         }
         report(all);
     }

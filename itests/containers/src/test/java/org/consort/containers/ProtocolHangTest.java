@@ -74,7 +74,7 @@ class ProtocolHangTest {
         await(
                 "new members",
                 () -> groups.stream()
-                        .allMatch(group -> !"0".equals(group.statistics().get("rejoins")) && isComplete(group)));
+                        .allMatch(group -> !"0".equals(group.statistics().text("rejoins")) && isComplete(group)));
 
         // The old threads wake up, and must do no harm.
         release.release(nodes.size());
@@ -83,7 +83,7 @@ class ProtocolHangTest {
             assertTrue(group.get(Database.class).tables().containsKey("before"));
             assertEquals("ring", group.stack().protocol());
         }
-        assertEquals("0", other.statistics().get("protocol.failures"));
+        assertEquals(0, other.statistics().number("protocol.failures"));
     }
 
     private void start(String transport, InterceptedProtocol faulty) throws Exception {

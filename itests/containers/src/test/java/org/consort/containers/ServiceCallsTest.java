@@ -165,7 +165,7 @@ class ServiceCallsTest {
         read.orTimeout(20, TimeUnit.SECONDS).join();
         counter("b").add(1);
 
-        assertEquals("0", services("b").statistics().get("services.failures"));
+        assertEquals(0, services("b").statistics().number("services.failures"));
     }
 
     @Test

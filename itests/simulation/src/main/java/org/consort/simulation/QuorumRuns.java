@@ -263,7 +263,7 @@ public enum QuorumRuns implements Runs {
     }
 
     private static boolean isOnQuorum(SurvivalPolicy.Left member) {
-        return member.statistics().containsKey("quorum.voters");
+        return member.statistics().has("quorum.voters");
     }
 
     private static Map<String, String> encrypted() {

@@ -95,7 +95,7 @@ public enum RingRuns implements Runs {
             return new ByContact().mayStall(left)
                     || left.stream()
                             .allMatch(
-                                    member -> "true".equals(member.statistics().get("ring.bypassed.self"))
+                                    member -> member.statistics().flag("ring.bypassed.self", false)
                                             && member.diedInContact().size() + left.size()
                                                     < member.view().size());
         }

@@ -89,7 +89,7 @@ class DurableStackChangeTest {
                 .check(
                         "b",
                         process ->
-                                assertEquals("1", process.group().statistics().get("transfers.incremental.received")))
+                                assertEquals(1, process.group().statistics().number("transfers.incremental.received")))
                 .run();
     }
 

@@ -252,8 +252,8 @@ class FullLinkTest {
     private String leadersAndViews() {
         return users.stream()
                 .map(user -> user.group.view().number() + " "
-                        + user.group.statistics().get("quorum.term") + " "
-                        + user.group.statistics().get("ring.bypasses"))
+                        + user.group.statistics().text("quorum.term", "") + " "
+                        + user.group.statistics().text("ring.bypasses", ""))
                 .toList()
                 .toString();
     }

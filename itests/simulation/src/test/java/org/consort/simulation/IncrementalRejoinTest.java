@@ -42,7 +42,7 @@ class IncrementalRejoinTest {
 
         long count(String statistic) {
             return groups.stream()
-                    .mapToLong(group -> Long.parseLong(group.statistics().getOrDefault(statistic, "0")))
+                    .mapToLong(group -> group.statistics().number(statistic, 0))
                     .sum();
         }
     }

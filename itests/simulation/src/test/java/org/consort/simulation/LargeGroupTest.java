@@ -156,7 +156,7 @@ class LargeGroupTest {
         });
 
         assertTrue(run(
-                sim, 400, () -> "leader".equals(sim.machine("c").statistics().get("quorum.role"))));
+                sim, 400, () -> "leader".equals(sim.machine("c").statistics().text("quorum.role", ""))));
     }
 
     @ParameterizedTest
@@ -174,7 +174,7 @@ class LargeGroupTest {
         }
         run(sim, 2_000, () -> false);
 
-        assertEquals("leader", sim.machine("a").statistics().get("quorum.role"));
+        assertEquals("leader", sim.machine("a").statistics().text("quorum.role", ""));
     }
 
     @Test

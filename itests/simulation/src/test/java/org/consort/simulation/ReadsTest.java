@@ -158,7 +158,7 @@ class ReadsTest {
         }
 
         boolean readIndex(Protocol machine, long token, long nowNanos) {
-            boolean leads = "leader".equals(machine.statistics().get("quorum.role"));
+            boolean leads = "leader".equals(machine.statistics().text("quorum.role", ""));
             if (bug == Bug.ASKS_NOBODY || bug == Bug.LEADS_BY_ITS_OWN_WORD && leads) {
                 context.readable(token, last);
                 return true;

@@ -59,7 +59,7 @@ class RestartTest {
     }
 
     private static String statistic(Process process, String name) {
-        return process.group().statistics().get(name);
+        return process.group().statistics().text(name, "");
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import org.consort.Statistics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -86,8 +87,8 @@ class StableLeaderTest {
     private static long elections(Stack stack, Schedule schedule) {
         List<Application.Process> processes = new ArrayList<>();
         ClusterSim.runOnce(stack.plan, schedule, Trace.none(), processes::add).orThrow("StableLeaderTest");
-        Map<String, String> statistics = processes.get(0).group().statistics();
-        assertEquals("3", statistics.get("view.number"));
-        return Long.parseLong(statistics.getOrDefault("quorum.term", "0")) - 1;
+        Statistics statistics = processes.get(0).group().statistics();
+        assertEquals(3, statistics.number("view.number"));
+        return statistics.number("quorum.term", 0) - 1;
     }
 }

@@ -1,5 +1,6 @@
 package org.consort.host;
 
+import org.consort.Statistics;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -617,15 +618,15 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
     }
 
     @Override
-    public Map<String, String> statistics() {
-        Map<String, String> all = new TreeMap<>();
+    public Statistics statistics() {
+        Statistics.Builder all = Statistics.builder();
         groupContext.describe(all);
         local().ifPresent(member -> member.describe(all));
-        all.put("retained.index", String.valueOf(retained.index()));
+        all.put("retained.index", retained.index());
         Status now = status();
-        all.put("last.copy", String.valueOf(now.hasLastCopy()));
-        all.put("failure.tolerance", String.valueOf(now.failureTolerance()));
-        return all;
+        all.put("last.copy", now.hasLastCopy());
+        all.put("failure.tolerance", now.failureTolerance());
+        return all.build();
     }
 
     @Override

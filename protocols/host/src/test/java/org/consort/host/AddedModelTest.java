@@ -203,7 +203,7 @@ class AddedModelTest {
         install("c");
         cluster.awaitTogether("a", "b", "c");
         assertEquals(List.of("one"), late("c").entries);
-        assertEquals("1", cluster.group("c").statistics().get("transfers.incremental.received"));
+        assertEquals(1, cluster.group("c").statistics().number("transfers.incremental.received"));
     }
 
     @Test
@@ -222,7 +222,7 @@ class AddedModelTest {
         cluster.awaitTogether("a", "b", "c");
         assertEquals(List.of("one"), late("c").entries);
         assertEquals(List.of("before"), cluster.history("c").entries);
-        assertEquals("1", cluster.group("c").statistics().get("transfers.incremental.received"));
+        assertEquals(1, cluster.group("c").statistics().number("transfers.incremental.received"));
     }
 
     @Test

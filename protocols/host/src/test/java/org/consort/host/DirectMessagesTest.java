@@ -78,13 +78,13 @@ class DirectMessagesTest {
         cluster.settings = cluster.settings.with("direct.inline", String.valueOf(inline));
         cluster.startAll("a", "b", "c");
         cluster.groups.keySet().forEach(name -> receiveAt(name, request -> request.reply(bytes(name))));
-        String entries = cluster.group("b").statistics().get("entries");
+        String entries = cluster.group("b").statistics().text("entries");
         Map<MemberId, Outcome<ByteBuffer>> replies =
                 await(cluster.group("b").askAll(bytes("?"), TIMEOUT)).orThrow();
         assertEquals(
                 cluster.group("b").view().members().stream().map(Member::id).toList(), List.copyOf(replies.keySet()));
         replies.forEach((member, reply) -> assertEquals(member.name(), text(reply)));
-        assertEquals(entries, cluster.group("b").statistics().get("entries"));
+        assertEquals(entries, cluster.group("b").statistics().text("entries"));
     }
 
     @Test

@@ -141,7 +141,7 @@ class FailureTest {
         cluster.transport("a").resume();
         cluster.network.run(5000);
 
-        assertEquals("0", cluster.group("a").statistics().get("suspicions"));
+        assertEquals(0, cluster.group("a").statistics().number("suspicions"));
         assertEquals(3, cluster.group("a").view().size());
     }
 
@@ -194,7 +194,7 @@ class FailureTest {
         cluster.awaitTogether("b", "c");
 
         assertInstanceOf(Outcome.Done.class, last.join());
-        assertEquals("0", cluster.group("b").statistics().get("suspicions"));
+        assertEquals(0, cluster.group("b").statistics().number("suspicions"));
     }
 
     @Test
@@ -316,7 +316,7 @@ class FailureTest {
             }
         }
         assertTrue(outcomes.stream().anyMatch(o -> o.isDone() && o.join() instanceof Outcome.NotExecuted));
-        assertTrue(Long.parseLong(cluster.group("b").statistics().get("callbacks.bytes")) < 1 << 20);
+        assertTrue(cluster.group("b").statistics().number("callbacks.bytes") < 1 << 20);
         assertEquals(2, cluster.group("a").view().size());
         cluster.network.run(1000);
         assertEquals(List.of(Kind.SLOW_CALLBACKS), kinds(cluster.group("a")));

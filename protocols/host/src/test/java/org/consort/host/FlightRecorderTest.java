@@ -46,13 +46,13 @@ class FlightRecorderTest {
         cluster.network.await("a change", changed::isDone);
         cluster.network.await(
                 "its pause",
-                () -> cluster.group("a").statistics().get("stack.pause.count").equals("1"));
+                () -> cluster.group("a").statistics().text("stack.pause.count").equals("1"));
         cluster.network.cutBoth("at-c", "at-a");
         cluster.network.cutBoth("at-c", "at-b");
         cluster.network.await("a minority", () -> cluster.group("c").state() == Group.State.BLOCKED);
         CompletableFuture<Void> left = cluster.group("c").leave();
         cluster.network.await("its end", left::isDone);
-        assertTrue(Long.parseLong(cluster.group("a").statistics().get("delivery.latency.sum.us")) >= 0);
+        assertTrue(cluster.group("a").statistics().number("delivery.latency.sum.us") >= 0);
     }
 
     private String print(Path file) throws IOException, InterruptedException {

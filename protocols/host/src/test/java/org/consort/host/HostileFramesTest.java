@@ -30,7 +30,7 @@ class HostileFramesTest {
         cluster.network.await("an outcome", outcome::isDone);
 
         assertInstanceOf(Outcome.Done.class, outcome.join());
-        assertTrue(Long.parseLong(cluster.group("a").statistics().get("frames.bad")) > 1_000);
+        assertTrue(cluster.group("a").statistics().number("frames.bad") > 1_000);
         assertEquals(2, cluster.group("a").view().size());
     }
 }

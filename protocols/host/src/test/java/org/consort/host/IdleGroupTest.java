@@ -68,7 +68,7 @@ class IdleGroupTest {
     void a_silent_member_is_excluded_neither_much_sooner_nor_much_later(int phaseMillis) {
         start(3);
         cluster.network.run(60_000 + phaseMillis);
-        assertEquals("0", cluster.group("n0").statistics().get("pauses.own"));
+        assertEquals(0, cluster.group("n0").statistics().number("pauses.own"));
 
         cluster.transport("n2").pause();
         cluster.network.run(1_590);

@@ -359,6 +359,6 @@ class IncrementalRejoinTest {
     }
 
     private long count(String name, String statistic) {
-        return Long.parseLong(cluster.group(name).statistics().getOrDefault(statistic, "0"));
+        return cluster.group(name).statistics().number(statistic, 0);
     }
 }

@@ -265,7 +265,7 @@ class JoinTest {
         cluster.start("d");
         cluster.awaitTogether("a", "b", "d");
         cluster.network.run(40_000);
-        assertEquals("524288", c.statistics().get("transfer.received.bytes"));
+        assertEquals(524288, c.statistics().number("transfer.received.bytes"));
         assertTrue(c.stateDetail().contains("restoring"), c.stateDetail());
     }
 
@@ -295,7 +295,7 @@ class JoinTest {
     }
 
     private static long statistic(Group group, String name) {
-        return Long.parseLong(group.statistics().getOrDefault(name, "0"));
+        return group.statistics().number(name, 0);
     }
 
     /** Starts a joiner, whose restore begins before the snapshot has arrived, and does not continue. */

@@ -1,5 +1,6 @@
 package org.consort.host;
 
+import org.consort.Statistics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,14 +26,14 @@ class MemberStatisticsTest {
     void any_member_tells_how_the_others_fare() {
         cluster.startAll("a", "b", "c");
         cluster.network.await(
-                "round trips", () -> cluster.group("a").statistics().containsKey("member.c.round.trip.us"));
+                "round trips", () -> cluster.group("a").statistics().has("member.c.round.trip.us"));
 
-        Map<String, String> told = cluster.group("a").statistics();
+        Statistics told = cluster.group("a").statistics();
         for (String name : List.of("b", "c")) {
-            assertEquals("up", told.get("member." + name + ".link.to"));
-            assertEquals("up", told.get("member." + name + ".link.from"));
-            assertEquals("false", told.get("member." + name + ".suspected"));
-            assertEquals("0", told.get("member." + name + ".behind"));
+            assertTrue(told.flag("member." + name + ".link.to", false));
+            assertTrue(told.flag("member." + name + ".link.from", false));
+            assertEquals("false", told.text("member." + name + ".suspected"));
+            assertEquals(0, told.number("member." + name + ".behind"));
         }
     }
 
@@ -44,9 +45,9 @@ class MemberStatisticsTest {
             cluster.history("b").add("entry " + i);
         }
         cluster.network.await(
-                "c behind", () -> "5".equals(cluster.group("b").statistics().get("member.c.behind")));
+                "c behind", () -> cluster.group("b").statistics().number("member.c.behind", 0) == 5);
 
-        assertEquals("0", cluster.group("b").statistics().get("member.a.behind"));
+        assertEquals(0, cluster.group("b").statistics().number("member.a.behind"));
     }
 
     @Test
@@ -56,8 +57,8 @@ class MemberStatisticsTest {
         cluster.group("a").listen(new GroupListener() {
             @Override
             public void onView(View view) {
-                Map<String, String> told = cluster.group("a").statistics();
-                reasons.add(told.getOrDefault("member.b.left", "-") + told.getOrDefault("member.c.left", "-"));
+                Statistics told = cluster.group("a").statistics();
+                reasons.add(told.text("member.b.left", "-") + told.text("member.c.left", "-"));
             }
         });
         cluster.kill("c");
@@ -82,7 +83,7 @@ class MemberStatisticsTest {
         cluster.awaitTogether("a", "b");
 
         assertTrue(heard.contains("ctruetrue"), heard.toString());
-        assertEquals("silent", cluster.group("a").statistics().get("member.c.left"));
+        assertEquals("silent", cluster.group("a").statistics().text("member.c.left"));
     }
 
     @Test

@@ -65,7 +65,7 @@ class ProtocolBundleUpdateTest {
         assertEquals(
                 selves, List.of(cluster.group("a").self(), cluster.group("b").self()));
         assertEquals(3, cluster.group("c").view().number(), "somebody left the view");
-        assertEquals("0", cluster.group("c").statistics().get("suspicions"));
+        assertEquals(0, cluster.group("c").statistics().number("suspicions"));
         assertEquals("", cluster.group("b").stateDetail());
     }
 

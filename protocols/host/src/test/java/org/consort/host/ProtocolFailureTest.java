@@ -316,7 +316,7 @@ class ProtocolFailureTest {
     private void awaitFailure(String node) {
         cluster.network.await(
                 "the failure",
-                () -> !"0".equals(cluster.group(node).statistics().get("protocol.failures")));
+                () -> !"0".equals(cluster.group(node).statistics().text("protocol.failures")));
     }
 
     private void assertContinuesWith(String protocol, String... entries) {

@@ -46,7 +46,7 @@ class ReadPointTest {
         }
         cluster.network.await("outcomes", () -> reads.stream().allMatch(CompletableFuture::isDone));
         assertTrue(reads.stream().allMatch(read -> read.join() instanceof Outcome.Done));
-        assertEquals("1", cluster.group("b").statistics().get("reads.asked"));
+        assertEquals(1, cluster.group("b").statistics().number("reads.asked"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package org.consort.host;
 
+import org.consort.Statistics;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -415,7 +416,7 @@ public final class Sequencer implements Protocol {
     }
 
     @Override
-    public Map<String, String> statistics() {
-        return Map.of("pending", String.valueOf(pending.size()));
+    public Statistics statistics() {
+        return Statistics.builder().put("pending", pending.size()).build();
     }
 }

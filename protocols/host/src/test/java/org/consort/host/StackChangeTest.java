@@ -137,8 +137,8 @@ class StackChangeTest {
                 "a pause at each",
                 () -> cluster.groups.values().stream()
                         .allMatch(group ->
-                                group.statistics().get("stack.pause.count").equals("1")));
-        assertTrue(cluster.group("a").statistics().containsKey("stack.pause.p99.us"));
+                                group.statistics().text("stack.pause.count").equals("1")));
+        assertTrue(cluster.group("a").statistics().has("stack.pause.p99.us"));
     }
 
     @Test
@@ -208,7 +208,7 @@ class StackChangeTest {
         cluster.settings = cluster.settings.seeds("at-a").with("sequencer.stops.after", stopsAfter);
         cluster.startAll("a");
         Group a = cluster.group("a");
-        while (a.statistics().get("inbox.waits.ms").equals("0")) {
+        while (a.statistics().text("inbox.waits.ms").equals("0")) {
             cluster.history("a").add("more");
             cluster.network.run(100);
         }
@@ -227,7 +227,7 @@ class StackChangeTest {
         Group c = cluster.group("c");
         cluster.network.run(1_000);
         cluster.submit("c", "one");
-        while (c.statistics().get("inbox.waits.ms").equals("0")) {
+        while (c.statistics().text("inbox.waits.ms").equals("0")) {
             cluster.history("c").add("more");
             cluster.network.run(100);
         }
@@ -269,6 +269,6 @@ class StackChangeTest {
                 "closed machines",
                 () -> cluster.groups.values().stream()
                         .allMatch(group ->
-                                group.statistics().get("epochs.retired").equals("0")));
+                                group.statistics().text("epochs.retired").equals("0")));
     }
 }

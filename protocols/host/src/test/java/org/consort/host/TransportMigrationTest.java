@@ -42,7 +42,7 @@ class TransportMigrationTest {
                 "all over " + transport,
                 () -> List.of(names).stream()
                         .allMatch(n ->
-                                cluster.group(n).statistics().get("transport").equals(transport)));
+                                cluster.group(n).statistics().text("transport").equals(transport)));
     }
 
     private void awaitLinksOver(String transport, int count) {
@@ -241,7 +241,7 @@ class TransportMigrationTest {
         Group c = cluster.start("c");
         cluster.awaitTogether("a", "b", "c");
         assertEquals(OTHER, c.stack());
-        assertEquals("other", c.statistics().get("transport"));
+        assertEquals("other", c.statistics().text("transport"));
     }
 
     @Test
@@ -250,7 +250,7 @@ class TransportMigrationTest {
         cluster.settings = cluster.settings.seeds("test@at-a", "test@at-b").transport("other");
         Group c = cluster.start("c");
         cluster.awaitTogether("a", "b", "c");
-        assertEquals("test", c.statistics().get("transport"));
+        assertEquals("test", c.statistics().text("transport"));
     }
 
     @Test

@@ -55,8 +55,8 @@ class VersionEntriesTest {
         cluster.startAll("a", "b");
         upgrade();
         raise("a");
-        String transfers = cluster.group("a").statistics().get("transfers.sent")
-                + cluster.group("b").statistics().get("transfers.sent");
+        String transfers = cluster.group("a").statistics().text("transfers.sent")
+                + cluster.group("b").statistics().text("transfers.sent");
 
         Group old = cluster.start("c");
 
@@ -65,8 +65,8 @@ class VersionEntriesTest {
                 transfers,
                 cluster.group("a")
                         .statistics()
-                        .get("transfers.sent")
-                        .concat(cluster.group("b").statistics().get("transfers.sent")));
+                        .text("transfers.sent")
+                        .concat(cluster.group("b").statistics().text("transfers.sent")));
     }
 
     private void upgrade() {

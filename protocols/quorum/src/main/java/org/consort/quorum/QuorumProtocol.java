@@ -1,5 +1,6 @@
 package org.consort.quorum;
 
+import org.consort.Statistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -233,8 +234,8 @@ final class QuorumProtocol implements DurableProtocol {
     }
 
     @Override
-    public Map<String, String> statistics() {
-        return machine == null ? Map.of() : machine.statistics(window.bytes());
+    public Statistics statistics() {
+        return machine == null ? Statistics.NONE : machine.statistics(window.bytes());
     }
 
     private RaftMachine machine() {

@@ -1,5 +1,6 @@
 package org.consort.quorum;
 
+import org.consort.Statistics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -358,20 +359,23 @@ final class RaftMachine {
         return requestsLeave() ? Math.min(next, leaveDueNanos) : next;
     }
 
-    Map<String, String> statistics(int windowBytes) {
-        Map<String, String> all = new TreeMap<>();
+    Statistics statistics(int windowBytes) {
+        Statistics.Builder all = Statistics.builder();
         all.put("quorum.role", term.role().name().toLowerCase(java.util.Locale.ROOT));
-        all.put("quorum.term", String.valueOf(term.untagged(term.number())));
+        all.put("quorum.term", term.untagged(term.number()));
         all.put("quorum.leader", term.leader().map(MemberId::toString).orElse("none"));
         // Without a leader, this member has to assume that the joiner in its last view has a vote.
-        all.put("quorum.voters", (term.hasLeader() ? log.config() : log.nextConfig()).toString());
-        all.put("quorum.last", term.untagged(log.lastTerm()) + "." + log.last());
-        all.put("quorum.committed", String.valueOf(delivery.committed()));
-        all.put("quorum.kept.bytes", String.valueOf(log.bytes()));
-        all.put("quorum.window.used.bytes", String.valueOf(pendingBlocks.bytes()));
-        all.put("quorum.window.bytes", String.valueOf(windowBytes));
-        all.put("quorum.resent.blocks", String.valueOf(leader == null ? 0 : leader.resent));
-        return all;
+        VoterConfiguration config = term.hasLeader() ? log.config() : log.nextConfig();
+        all.put("quorum.voters", VoterConfiguration.names(config.voters()));
+        all.put("quorum.voters.former", VoterConfiguration.names(config.former()));
+        all.put("quorum.last.term", term.untagged(log.lastTerm()));
+        all.put("quorum.last.position", log.last());
+        all.put("quorum.committed", delivery.committed());
+        all.put("quorum.kept.bytes", log.bytes());
+        all.put("quorum.window.used.bytes", pendingBlocks.bytes());
+        all.put("quorum.window.bytes", windowBytes);
+        all.put("quorum.resent.blocks", leader == null ? 0 : leader.resent);
+        return all.build();
     }
 
     /**

@@ -181,14 +181,10 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
     /** The identities, and the former ones after a bar. */
     @Override
     public String toString() {
-        return isJoint() ? names(voters) + "|" + names(former) : names(voters);
+        return String.join(",", names(voters)) + (isJoint() ? "|" + String.join(",", names(former)) : "");
     }
 
-    private static String names(List<Voter> voters) {
-        StringBuilder names = new StringBuilder();
-        for (Voter voter : voters) {
-            names.append(names.length() == 0 ? "" : ",").append(voter.id());
-        }
-        return names.toString();
+    static List<String> names(List<Voter> voters) {
+        return voters.stream().map(voter -> voter.id().toString()).toList();
     }
 }

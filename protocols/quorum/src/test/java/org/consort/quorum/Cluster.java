@@ -246,7 +246,18 @@ final class Cluster {
         }
 
         String says(String name) {
-            return machine.statistics().getOrDefault("quorum." + name, "");
+            return machine.statistics().text("quorum." + name, "");
+        }
+
+        /** The end of the log, as term and position. */
+        String lastEntry() {
+            return says("last.term") + "." + says("last.position");
+        }
+
+        /** The voters. In a joint configuration, a bar and the former voters follow. */
+        String voters() {
+            String former = says("voters.former");
+            return says("voters") + (former.isEmpty() ? "" : "|" + former);
         }
 
         long number(String name) {

@@ -79,10 +79,10 @@ class DeathsTest {
     void half_is_not_enough_if_it_does_not_know_whether_a_joiner_was_admitted() {
         for (boolean isJoinerAlive : new boolean[] {true, false}) {
             Cluster cluster = new Cluster(2, Map.of());
-            String before = cluster.at("b").says("last");
+            String before = cluster.at("b").lastEntry();
             cluster.lose(sent -> sent.from().equals("a")
                     && sent.to().equals("b")
-                    && !cluster.at("b").says("last").equals(before));
+                    && !cluster.at("b").lastEntry().equals(before));
             cluster.at("a").admit("c");
             cluster.settle();
             cluster.join("c", cluster.at("a").view());
@@ -106,9 +106,9 @@ class DeathsTest {
     @Test
     void a_joiner_elects_the_next_leader_before_its_log_has_begun() {
         Cluster cluster = new Cluster(2, Map.of());
-        String before = cluster.at("b").says("last");
+        String before = cluster.at("b").lastEntry();
         cluster.lose(sent -> sent.from().equals("a")
-                && (sent.to().equals("c") || !cluster.at("b").says("last").equals(before)));
+                && (sent.to().equals("c") || !cluster.at("b").lastEntry().equals(before)));
         cluster.at("a").admit("c");
         cluster.settle();
         cluster.join("c", cluster.at("a").view());
@@ -132,7 +132,7 @@ class DeathsTest {
         cluster.run(100);
 
         assertEquals(List.of(2L, 3L), cluster.at("d").delivered);
-        assertEquals("d#1", cluster.at("d").says("voters"));
+        assertEquals("d#1", cluster.at("d").voters());
         assertEquals(CommitDelivery.LEFT_OUT, cluster.at("c").excluded);
         assertEquals(List.of(), cluster.at("c").delivered);
         assertEquals(Map.of(), cluster.at("c").readable);
@@ -159,7 +159,7 @@ class DeathsTest {
         cluster.lose(frame -> frame.kind() == MessageKind.LEAVE);
         cluster.run(2_000);
 
-        assertEquals("d#1", cluster.at("d").says("voters"));
+        assertEquals("d#1", cluster.at("d").voters());
         assertEquals(CommitDelivery.LEFT_OUT, cluster.at("c").excluded);
     }
 
@@ -176,7 +176,7 @@ class DeathsTest {
         cluster.join("d", cluster.at("a").view());
         cluster.trust("a", "c");
         cluster.run(60);
-        assertEquals("a#1,b#1,c#1,d#1", cluster.at("d").says("voters"));
+        assertEquals("a#1,b#1,c#1,d#1", cluster.at("d").voters());
         cluster.crash("a");
         cluster.crash("b");
         cluster.lose(frame -> false);
@@ -235,7 +235,7 @@ class DeathsTest {
         cluster.at("a").leave();
         cluster.run(500);
         for (String name : List.of("b", "d", "e")) {
-            assertEquals("b#1,d#1,e#1", cluster.at(name).says("voters"), "at " + name);
+            assertEquals("b#1,d#1,e#1", cluster.at(name).voters(), "at " + name);
             assertEquals(3, cluster.at(name).view().size());
             assertEquals("", cluster.at(name).stalled);
         }

@@ -1,5 +1,6 @@
 package org.consort.quorum;
 
+import org.consort.Statistics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -314,10 +315,10 @@ class DurableTest {
         takes(A, append(3));
         end();
         stored();
-        Map<String, String> before = machine.statistics();
+        String before = lastEntry();
         machine.recordsToKeep().forEach(record -> records.add(ByteBuffer.wrap(record)));
         restart(records);
-        assertEquals(before.get("quorum.last"), machine.statistics().get("quorum.last"), "§5.1");
+        assertEquals(before, lastEntry(), "§5.1");
         takes(C, ask(2));
         end();
         assertEquals(3, host.lastTerm);
@@ -354,7 +355,7 @@ class DurableTest {
         lead();
 
         assertEquals("1.2", lastEntryAfterTheDeathOfC(), "a view");
-        assertEquals(A + "," + B + "," + C, machine.statistics().get("quorum.voters"));
+        assertEquals(A + "," + B + "," + C, machine.statistics().text("quorum.voters"));
     }
 
     /** C votes in the next epoch. If it has not begun that on disk, it needs the end of this log when it returns. */
@@ -381,14 +382,20 @@ class DurableTest {
                 A,
                 frame(MessageKind.APPENDED, host.lastTerm).putLong(1).putLong(0).putByte(1));
         end();
-        assertEquals("leader", machine.statistics().get("quorum.role"));
-        assertEquals("1", machine.statistics().get("quorum.committed"));
+        assertEquals("leader", machine.statistics().text("quorum.role"));
+        assertEquals(1, machine.statistics().number("quorum.committed"));
     }
 
     private String lastEntryAfterTheDeathOfC() {
         machine.crashed(C, now);
         end();
-        return machine.statistics().get("quorum.last");
+        return lastEntry();
+    }
+
+    /** The end of the log, as term and position. */
+    private String lastEntry() {
+        Statistics statistics = machine.statistics();
+        return statistics.number("quorum.last.term") + "." + statistics.number("quorum.last.position");
     }
 
     private void restart() {

@@ -54,7 +54,7 @@ class ThesisTest {
         cluster.heal("a", "b");
         copyOldBlock(cluster, "e");
 
-        assertEquals("1.2", cluster.at("e").says("last"), "e holds the block, as a and b do");
+        assertEquals("1.2", cluster.at("e").lastEntry(), "e holds the block, as a and b do");
         assertEquals("1", cluster.at("a").says("committed"));
         assertNobodyDelivered(cluster);
 
@@ -84,7 +84,7 @@ class ThesisTest {
         electUnheard(cluster, List.of("a"), List.of("b", "c"));
         copyOldBlock(cluster, "c");
 
-        assertEquals("1.2", cluster.at("c").says("last"), "c holds the block, as a does");
+        assertEquals("1.2", cluster.at("c").lastEntry(), "c holds the block, as a does");
         assertEquals(List.of(), cluster.at("c").delivered, "b may overwrite it");
 
         cluster.lose(sent -> false);
@@ -160,13 +160,13 @@ class ThesisTest {
         cluster.at("a").admit("c");
         cluster.settle();
         assertEquals(2, cluster.at("a").view().size());
-        assertEquals("a#1,b#1", cluster.at("a").says("voters"));
+        assertEquals("a#1,b#1", cluster.at("a").voters());
         cluster.at("a").submit(1, 100);
         assertEquals(List.of(), cluster.at("a").delivered, "b has to hold it too");
 
         cluster.join("b", cluster.at("a").view());
         cluster.run(100);
-        assertEquals("a#1,b#1,c#1", cluster.at("a").says("voters"));
+        assertEquals("a#1,b#1,c#1", cluster.at("a").voters());
         assertEquals(List.of(1L), cluster.at("a").delivered);
         assertEquals(List.of(1L), cluster.at("b").delivered);
     }
@@ -196,18 +196,18 @@ class ThesisTest {
         Cluster cluster = new Cluster(5, Map.of());
         cluster.lose(sent -> sent.from().equals("a")
                 && (sent.to().equals("b") || sent.to().equals("c"))
-                && cluster.at("a").says("voters").contains("|"));
+                && cluster.at("a").voters().contains("|"));
         cluster.suspect("a", "e");
         cluster.run(40);
-        assertEquals("a#1,b#1,c#1,d#1|a#1,b#1,c#1,d#1,e#1", cluster.at("a").says("voters"));
+        assertEquals("a#1,b#1,c#1,d#1|a#1,b#1,c#1,d#1,e#1", cluster.at("a").voters());
         cluster.at("a").submit(7, 100);
         cluster.settle();
         assertEquals(List.of(), cluster.at("a").delivered, "a, d and e are no majority of a, b, c, d");
-        assertTrue(cluster.at("d").says("voters").contains("|"), "a configuration counts when it is in the log (§4.1)");
+        assertTrue(cluster.at("d").voters().contains("|"), "a configuration counts when it is in the log (§4.1)");
 
         cluster.lose(sent -> false);
         cluster.run(120);
-        assertEquals("a#1,b#1,c#1,d#1", cluster.at("b").says("voters"));
+        assertEquals("a#1,b#1,c#1,d#1", cluster.at("b").voters());
         assertEquals(List.of(7L), cluster.at("c").delivered);
     }
 
@@ -215,14 +215,14 @@ class ThesisTest {
     @Test
     void members_that_are_heard_again_while_they_are_removed_keep_their_votes() {
         Cluster cluster = new Cluster(5, Map.of());
-        cluster.lose(sent -> cluster.at("a").says("voters").contains("|"));
+        cluster.lose(sent -> cluster.at("a").voters().contains("|"));
         cluster.suspect("a", "d");
         cluster.suspect("a", "e");
         cluster.trust("a", "d");
         cluster.trust("a", "e");
         cluster.lose(sent -> false);
         cluster.run(40);
-        assertEquals("a#1,b#1,c#1,d#1,e#1", cluster.at("a").says("voters"));
+        assertEquals("a#1,b#1,c#1,d#1,e#1", cluster.at("a").voters());
         assertEquals(5, cluster.at("a").view().size());
     }
 

@@ -1,5 +1,6 @@
 package org.consort.ring;
 
+import org.consort.Statistics;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -247,15 +248,15 @@ final class RingProtocol implements VotingProtocol {
     }
 
     @Override
-    public Map<String, String> statistics() {
+    public Statistics statistics() {
         if (ring == null) {
-            return Map.of();
+            return Statistics.NONE;
         }
-        Map<String, String> all = new TreeMap<>(ring.statistics());
-        all.put("ring.bypasses", String.valueOf(bypasses));
-        all.put("ring.backlog.bytes", String.valueOf(backlogLimit.bytes()));
-        all.put("ring.window.bytes", String.valueOf(window.bytes()));
-        return all;
+        Statistics.Builder all = Statistics.builder().putAll(ring.statistics());
+        all.put("ring.bypasses", bypasses);
+        all.put("ring.backlog.bytes", backlogLimit.bytes());
+        all.put("ring.window.bytes", window.bytes());
+        return all.build();
     }
 
     /** Called after every event: continues a view change, and enters the next view when it is decided. */

@@ -1,5 +1,6 @@
 package org.consort.ring;
 
+import org.consort.Statistics;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -340,19 +341,19 @@ final class RingView {
         return topology.id(topology.sequencer());
     }
 
-    Map<String, String> statistics() {
-        Map<String, String> all = new TreeMap<>();
+    Statistics statistics() {
+        Statistics.Builder all = Statistics.builder();
         all.put("ring.leader", leader().toString());
-        all.put("ring.bypassed", String.valueOf(topology.size() - topology.length()));
-        all.put("ring.bypassed.self", String.valueOf(topology.isSelfBypassed()));
-        all.put("ring.resent.blocks", String.valueOf(successor.resentBlocks()));
-        all.put("ring.rank", String.valueOf(topology.self()));
-        all.put("ring.stable", String.valueOf(log.stable()));
-        all.put("ring.everywhere", String.valueOf(log.everywhere()));
-        all.put("ring.window.used.bytes", String.valueOf(log.ownBytes()));
-        all.put("ring.changing", String.valueOf(acceptor.isFrozen()));
-        all.put("ring.successor.ready", String.valueOf(successor.isReady()));
-        return all;
+        all.put("ring.bypassed", topology.size() - topology.length());
+        all.put("ring.bypassed.self", topology.isSelfBypassed());
+        all.put("ring.resent.blocks", successor.resentBlocks());
+        all.put("ring.rank", topology.self());
+        all.put("ring.stable", log.stable());
+        all.put("ring.everywhere", log.everywhere());
+        all.put("ring.window.used.bytes", log.ownBytes());
+        all.put("ring.changing", acceptor.isFrozen());
+        all.put("ring.successor.ready", successor.isReady());
+        return all.build();
     }
 
     private Block own(Block block) {

@@ -257,7 +257,7 @@ class BypassTest {
     }
 
     private static long statistic(ProtocolSim sim, String name, String key) {
-        return Long.parseLong(sim.machine(name).statistics().getOrDefault(key, ""));
+        return sim.machine(name).statistics().number(key, 0);
     }
 
     private static void passes(ProtocolSim sim) {

@@ -1,5 +1,6 @@
 package org.consort.views;
 
+import org.consort.Statistics;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -309,13 +310,13 @@ public abstract class AbstractProtocol implements Protocol {
 
     /** Returns a new, sorted map, to which a subclass may add. */
     @Override
-    public Map<String, String> statistics() {
-        Map<String, String> statistics = new TreeMap<>();
-        statistics.put(type + ".delivered", String.valueOf(log.stable()));
-        statistics.put(type + ".held", String.valueOf(log.end() - log.stable()));
-        statistics.put(type + ".own", String.valueOf(own.size()));
+    public Statistics statistics() {
+        Statistics.Builder statistics = Statistics.builder();
+        statistics.put(type + ".delivered", log.stable());
+        statistics.put(type + ".held", log.end() - log.stable());
+        statistics.put(type + ".own", own.size());
         statistics.put(type + ".view", views.toString());
-        return statistics;
+        return statistics.build();
     }
 
     private void scheduleResend(long nowNanos) {

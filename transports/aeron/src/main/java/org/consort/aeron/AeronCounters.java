@@ -1,5 +1,6 @@
 package org.consort.aeron;
 
+import org.consort.Statistics;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.consort.links.TransportCounters;
@@ -14,11 +15,11 @@ final class AeronCounters extends TransportCounters {
     final LongAdder driverStarts = new LongAdder();
 
     @Override
-    protected void addStatistics(Map<String, String> into) {
-        into.put("setups.bad", badSetups.toString());
-        into.put("datagrams.bad", badDatagrams.toString());
-        into.put("bells", bells.toString());
-        into.put("sleeps", sleeps.toString());
-        into.put("driver.starts", driverStarts.toString());
+    protected void addStatistics(Statistics.Builder into) {
+        into.put("setups.bad", badSetups.sum());
+        into.put("datagrams.bad", badDatagrams.sum());
+        into.put("bells", bells.sum());
+        into.put("sleeps", sleeps.sum());
+        into.put("driver.starts", driverStarts.sum());
     }
 }

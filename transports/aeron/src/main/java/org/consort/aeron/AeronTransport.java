@@ -1,5 +1,6 @@
 package org.consort.aeron;
 
+import org.consort.Statistics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ServerSocketChannel;
@@ -96,7 +97,7 @@ final class AeronTransport extends SocketTransport<AeronChannel, AeronLinkEventL
     }
 
     @Override
-    protected void addStatistics(Map<String, String> into) {
+    protected void addStatistics(Statistics.Builder into) {
         context.driver().addStatistics(into);
     }
 

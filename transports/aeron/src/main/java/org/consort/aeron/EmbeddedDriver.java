@@ -1,5 +1,6 @@
 package org.consort.aeron;
 
+import org.consort.Statistics;
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.status.SystemCounterDescriptor;
@@ -201,7 +202,7 @@ final class EmbeddedDriver implements AutoCloseable {
     }
 
     /** Adds the driver's counters and the size of its files. */
-    synchronized void addStatistics(Map<String, String> into) {
+    synchronized void addStatistics(Statistics.Builder into) {
         into.put("driver", settings.mode().name().toLowerCase(Locale.ROOT));
         into.put("driver.directory", directory());
         Running now = running;
@@ -210,7 +211,7 @@ final class EmbeddedDriver implements AutoCloseable {
         }
         into.put(
                 "driver.bytes",
-                String.valueOf(DriverDirectory.bytes(now.directory().path())));
+                DriverDirectory.bytes(now.directory().path()));
         CountersReader reader = Objects.requireNonNull(now.driver().context().countersManager());
         into.put("packets.invalid", count(reader, SystemCounterDescriptor.INVALID_PACKETS));
         into.put("naks.sent", count(reader, SystemCounterDescriptor.NAK_MESSAGES_SENT));

@@ -72,7 +72,7 @@ class DriverLossTest {
         speak(a, 11);
         assertNotEquals(before, left.driver().directory());
         assertFalse(Files.exists(Path.of(before)), "nothing of it is left");
-        assertEquals("2", left.statistics().get("driver.starts"));
+        assertEquals(2, left.statistics().number("driver.starts"));
         assertEquals(0, atA.count("crashed"));
         assertEquals(0, atB.count("crashed"));
         left.close();

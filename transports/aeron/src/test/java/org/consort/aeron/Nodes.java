@@ -29,6 +29,6 @@ final class Nodes {
     }
 
     static long counter(AeronTransport transport, String name) {
-        return Long.parseLong(transport.statistics().get(name));
+        return transport.statistics().number(name);
     }
 }

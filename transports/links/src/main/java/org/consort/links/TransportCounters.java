@@ -1,5 +1,6 @@
 package org.consort.links;
 
+import org.consort.Statistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -45,33 +46,33 @@ public class TransportCounters {
     }
 
     /** All counters, by the names of the statistics. */
-    public final Map<String, String> read() {
-        Map<String, String> all = new TreeMap<>();
-        all.put("frames.in", framesIn.toString());
-        all.put("bytes.in", bytesIn.toString());
-        all.put("frames.out", framesOut.toString());
-        all.put("bytes.out", bytesOut.toString());
-        all.put("offers.busy", busyOffers.toString());
-        all.put("links.in", linksIn.toString());
-        all.put("links.out", linksOut.toString());
-        all.put("links.broken", linksBroken.toString());
-        all.put("dials", dials.toString());
-        all.put("evidence", evidence.toString());
-        all.put("reports", reports.toString());
-        all.put("goodbyes", goodbyes.toString());
-        all.put("frames.bad", badFrames.toString());
-        all.put("frames.truncated", truncatedFrames.toString());
-        all.put("handshakes.bad", badHandshakes.toString());
-        all.put("handshakes.late", lateHandshakes.toString());
-        all.put("handshakes.refused", refusedHandshakes.toString());
-        all.put("handshakes.denied", deniedHandshakes.toString());
-        all.put("connections.over.limit", overLimit.toString());
-        all.put("receive.buffers", receiveBuffers.toString());
-        all.put("handler.errors", handlerErrors.toString());
+    public final Statistics read() {
+        Statistics.Builder all = Statistics.builder();
+        all.put("frames.in", framesIn.sum());
+        all.put("bytes.in", bytesIn.sum());
+        all.put("frames.out", framesOut.sum());
+        all.put("bytes.out", bytesOut.sum());
+        all.put("offers.busy", busyOffers.sum());
+        all.put("links.in", linksIn.sum());
+        all.put("links.out", linksOut.sum());
+        all.put("links.broken", linksBroken.sum());
+        all.put("dials", dials.sum());
+        all.put("evidence", evidence.sum());
+        all.put("reports", reports.sum());
+        all.put("goodbyes", goodbyes.sum());
+        all.put("frames.bad", badFrames.sum());
+        all.put("frames.truncated", truncatedFrames.sum());
+        all.put("handshakes.bad", badHandshakes.sum());
+        all.put("handshakes.late", lateHandshakes.sum());
+        all.put("handshakes.refused", refusedHandshakes.sum());
+        all.put("handshakes.denied", deniedHandshakes.sum());
+        all.put("connections.over.limit", overLimit.sum());
+        all.put("receive.buffers", receiveBuffers.sum());
+        all.put("handler.errors", handlerErrors.sum());
         addStatistics(all);
-        return all;
+        return all.build();
     }
 
     /** Adds the counters that only this type of transport has. */
-    protected void addStatistics(Map<String, String> into) {}
+    protected void addStatistics(Statistics.Builder into) {}
 }

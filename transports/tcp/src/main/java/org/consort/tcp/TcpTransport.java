@@ -1,5 +1,6 @@
 package org.consort.tcp;
 
+import org.consort.Statistics;
 import io.netty.buffer.PoolArenaMetric;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocalThread;
@@ -123,10 +124,10 @@ final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> {
     }
 
     @Override
-    protected void addStatistics(Map<String, String> into) {
+    protected void addStatistics(Statistics.Builder into) {
         context.tls().ifPresent(tls -> into.putAll(tls.statistics()));
         into.put("io", settings.io().name().toLowerCase(Locale.ROOT));
-        into.put("memory.direct.bytes", String.valueOf(memory.metric().usedDirectMemory()));
+        into.put("memory.direct.bytes", memory.metric().usedDirectMemory());
     }
 
     /** The number of buffers that were taken from the pool and not released. */

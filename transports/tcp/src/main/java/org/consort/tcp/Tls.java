@@ -1,5 +1,6 @@
 package org.consort.tcp;
 
+import org.consort.Statistics;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -114,8 +115,8 @@ final class Tls {
     }
 
     /** The statistics of TLS. */
-    Map<String, String> statistics() {
-        return Map.of("tls.valid.until", until());
+    Statistics statistics() {
+        return Statistics.builder().put("tls.valid.until", until()).build();
     }
 
     private String until() {

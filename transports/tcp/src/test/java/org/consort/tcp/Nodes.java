@@ -39,6 +39,6 @@ final class Nodes {
     }
 
     static long counter(TcpTransport transport, String name) {
-        return Long.parseLong(transport.statistics().get(name));
+        return transport.statistics().number(name);
     }
 }

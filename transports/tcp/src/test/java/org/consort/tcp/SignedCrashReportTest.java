@@ -161,7 +161,7 @@ class SignedCrashReportTest {
             for (TcpTransport each : new TcpTransport[] {a, b}) {
                 Nodes.until(
                         "it is read",
-                        () -> LATER.toString().equals(each.statistics().get("tls.valid.until")));
+                        () -> LATER.toString().equals(each.statistics().text("tls.valid.until")));
             }
 
             denied(old);

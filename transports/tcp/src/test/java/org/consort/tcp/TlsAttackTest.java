@@ -334,10 +334,10 @@ class TlsAttackTest {
 
     @Test
     void renewed_certificates_are_taken_for_new_links_and_leave_the_old_ones_alone() {
-        String before = String.valueOf(victim.statistics().get("tls.valid.until"));
+        String before = String.valueOf(victim.statistics().text("tls.valid.until"));
         authority.member(B.name(), as -> as.notAfter(Instant.parse("2100-01-01T00:00:00Z")));
         Nodes.until(
-                "the new one is taken", () -> !before.equals(victim.statistics().get("tls.valid.until")));
+                "the new one is taken", () -> !before.equals(victim.statistics().text("tls.valid.until")));
         assertLinkIsUp();
         a.thread().execute(() -> a.greet(victim.address()));
         atA.until("greeted " + victim.address() + " " + B);

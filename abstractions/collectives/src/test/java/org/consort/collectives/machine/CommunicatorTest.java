@@ -122,7 +122,7 @@ class CommunicatorTest {
     void large_data_does_not_go_through_the_log() {
         List<Communicator> members = start(3, FailureMode.ABORT);
         results(members, on -> on.allReduce(new double[LARGE], Reduction.MAX));
-        assertTrue(Long.parseLong(consort.group("a").statistics().get("bytes")) < 10_000);
+        assertTrue(consort.group("a").statistics().number("bytes") < 10_000);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package org.consort.control.machine;
 
+import org.consort.Statistics;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
@@ -119,21 +120,21 @@ final class ControlApi implements Control {
     }
 
     @Override
-    public Map<String, String> statistics() {
+    public Statistics statistics() {
         HistoryHead head =
                 registry.visible().map(machine -> machine.chain().head()).orElse(NOTHING_YET.head());
         ControlCounters counters = registry.counters();
-        Map<String, String> all = new TreeMap<>();
-        all.put("control.history.count", String.valueOf(head.count()));
+        Statistics.Builder all = Statistics.builder();
+        all.put("control.history.count", head.count());
         all.put("control.history.head", head.hash());
-        all.put("control.checkpoints", counters.checkpoints.toString());
-        all.put("control.committed", counters.committed.toString());
-        all.put("control.expired", counters.expired.toString());
-        all.put("control.handler.failures", counters.handlerFailures.toString());
-        all.put("control.malformed", counters.malformed.toString());
-        all.put("control.refused", counters.refused.toString());
-        all.put("control.rolledback", counters.rolledBack.toString());
-        return all;
+        all.put("control.checkpoints", counters.checkpoints.sum());
+        all.put("control.committed", counters.committed.sum());
+        all.put("control.expired", counters.expired.sum());
+        all.put("control.handler.failures", counters.handlerFailures.sum());
+        all.put("control.malformed", counters.malformed.sum());
+        all.put("control.refused", counters.refused.sum());
+        all.put("control.rolledback", counters.rolledBack.sum());
+        return all.build();
     }
 
     private CompletableFuture<Outcome<Decision>> propose(

@@ -41,6 +41,6 @@ final class ControlModel implements Model {
 
     @Override
     public Map<String, Object> detach() {
-        return Map.of("history", api.history(), "statistics", Map.copyOf(api.statistics()));
+        return Map.of("history", api.history(), "statistics", api.statistics());
     }
 }

@@ -102,7 +102,7 @@ class CheckpointsTest {
             }
         }
         log.settle();
-        assertEquals("0", c.statistics().get("control.checkpoints"));
+        assertEquals(0, c.statistics().number("control.checkpoints"));
 
         commit(log.get("b"), Recorder.LOOSE, 40);
         assertSurvives(Recorder.LOOSE);

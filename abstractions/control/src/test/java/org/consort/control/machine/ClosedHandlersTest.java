@@ -104,7 +104,7 @@ class ClosedHandlersTest {
         registration.close();
         a.settle();
 
-        assertEquals("1", a.statistics().get("control.handler.failures"));
+        assertEquals(1, a.statistics().number("control.handler.failures"));
         assertTrue(a.ejected().isEmpty());
     }
 

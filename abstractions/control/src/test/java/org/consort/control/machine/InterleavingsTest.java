@@ -308,8 +308,8 @@ class InterleavingsTest {
                 assertInstanceOf(
                         History.Comparison.Same.class,
                         mine.compare(first.control().history()));
-                assertEquals("0", member.control().statistics().get("control.handler.failures"));
-                assertEquals("0", member.statistics().get("control.malformed"));
+                assertEquals(0, member.control().statistics().number("control.handler.failures"));
+                assertEquals(0, member.statistics().number("control.malformed"));
                 sameState(first, member);
             }
             closed.forEach(Schedules::endedEachChangeOnce);

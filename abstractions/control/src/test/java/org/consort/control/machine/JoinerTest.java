@@ -153,7 +153,7 @@ class JoinerTest {
         log.members.values().forEach(TestMember::fireTimers);
         log.settle();
 
-        assertTrue(Long.parseLong(log.get("a").statistics().get("control.malformed")) > 1000);
+        assertTrue(log.get("a").statistics().number("control.malformed") > 1000);
         assertEquals(log.get("a").control().history(), log.get("b").control().history());
     }
 

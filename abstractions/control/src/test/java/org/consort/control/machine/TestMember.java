@@ -1,5 +1,6 @@
 package org.consort.control.machine;
 
+import org.consort.Statistics;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
@@ -101,7 +102,7 @@ final class TestMember extends ModelNode<ControlStateMachine> {
         return member.id();
     }
 
-    Map<String, String> statistics() {
+    Statistics statistics() {
         return control().statistics();
     }
 

@@ -1,5 +1,6 @@
 package org.consort.database.machine;
 
+import org.consort.Statistics;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
@@ -336,23 +337,23 @@ final class DatabaseApi implements ExtendedDatabase {
     }
 
     @Override
-    public Map<String, String> statistics() {
+    public Statistics statistics() {
         RowStore store = store();
         DatabaseCounters counters = registry.counters();
-        Map<String, String> all = new TreeMap<>();
-        all.put("database.compacted", counters.compacted.toString());
-        all.put("database.deadlocks", counters.deadlocks.toString());
-        all.put("database.history.pinned", String.valueOf(store.history().retained()));
-        all.put("database.history.writes", String.valueOf(store.history().size()));
-        all.put("database.malformed", counters.malformed.toString());
-        all.put("database.refused", counters.refused.toString());
-        all.put("database.retries", counters.retries.toString());
-        all.put("database.revision", String.valueOf(store.revision()));
-        all.put("database.revision.oldest", String.valueOf(store.history().floor()));
-        all.put("database.tables", String.valueOf(store.directory().tables().size()));
-        all.put("database.time.ticks", String.valueOf(store.ticks()));
-        all.put("database.watches", String.valueOf(registry.watchers().size()));
-        return all;
+        Statistics.Builder all = Statistics.builder();
+        all.put("database.compacted", counters.compacted.sum());
+        all.put("database.deadlocks", counters.deadlocks.sum());
+        all.put("database.history.pinned", store.history().retained());
+        all.put("database.history.writes", store.history().size());
+        all.put("database.malformed", counters.malformed.sum());
+        all.put("database.refused", counters.refused.sum());
+        all.put("database.retries", counters.retries.sum());
+        all.put("database.revision", store.revision());
+        all.put("database.revision.oldest", store.history().floor());
+        all.put("database.tables", store.directory().tables().size());
+        all.put("database.time.ticks", store.ticks());
+        all.put("database.watches", registry.watchers().size());
+        return all.build();
     }
 
     /**

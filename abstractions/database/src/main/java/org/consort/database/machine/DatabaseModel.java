@@ -43,6 +43,6 @@ final class DatabaseModel implements Model {
                 "tokenBase",
                 api.tokenBase(),
                 "statistics",
-                Map.copyOf(api.statistics()));
+                api.statistics());
     }
 }

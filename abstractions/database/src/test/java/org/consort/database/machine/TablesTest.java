@@ -201,7 +201,7 @@ class TablesTest {
     private long retries() {
         long retries = 0;
         for (int i = 0; i < 3; i++) {
-            retries += Long.parseLong(cluster.at(i).statistics().get("database.retries"));
+            retries += cluster.at(i).statistics().number("database.retries");
         }
         return retries;
     }
@@ -284,7 +284,7 @@ class TablesTest {
         cluster.settled(a.compact(put("a", "3")));
         put("a", "4");
         assertEquals(
-                b.statistics().get("database.history.pinned"), a.statistics().get("database.history.pinned"));
+                b.statistics().text("database.history.pinned"), a.statistics().text("database.history.pinned"));
     }
 
     @Test
@@ -445,11 +445,11 @@ class TablesTest {
         cluster.tick(1);
         assertFalse(b.get("t", Key.of("k")).isPresent(), "did not expire");
         assertEquals(0, a.tables().get("t").rows());
-        long ticks = Long.parseLong(a.statistics().get("database.time.ticks"));
+        long ticks = a.statistics().number("database.time.ticks");
         cluster.tick(5);
         assertEquals(
                 ticks,
-                Long.parseLong(a.statistics().get("database.time.ticks")),
+                a.statistics().number("database.time.ticks"),
                 "time advances although nothing has a deadline");
     }
 

@@ -186,7 +186,7 @@ class WatchesTest {
 
         assertEquals(List.of("changed " + first, "changed " + second), noted.heard());
         assertEquals(second, database.oldestRevision());
-        assertEquals("1", database.statistics().get("database.history.writes"), "only " + third + " is left");
+        assertEquals(1, database.statistics().number("database.history.writes"), "only " + third + " is left");
     }
 
     @Test
@@ -288,7 +288,7 @@ class WatchesTest {
         put("k");
         node.settle();
         assertEquals(List.of("a"), heard);
-        assertEquals("0", database.statistics().get("database.watches"));
+        assertEquals(0, database.statistics().number("database.watches"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package org.consort.equilibrium.machine;
 
+import org.consort.Statistics;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
@@ -187,17 +188,17 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     @Override
-    public Map<String, String> statistics() {
+    public Statistics statistics() {
         EquilibriumCounters counters = registry.counters();
-        Map<String, String> all = new TreeMap<>();
-        all.put("equilibrium.agreements", String.valueOf(state().byName().size()));
-        all.put("equilibrium.early", counters.early.toString());
-        all.put("equilibrium.malformed", counters.malformed.toString());
-        all.put("equilibrium.refused", counters.refused.toString());
-        all.put("equilibrium.reported", counters.reported.toString());
-        all.put("equilibrium.said", counters.sent.toString());
-        all.put("equilibrium.settled", counters.settled.toString());
-        return all;
+        Statistics.Builder all = Statistics.builder();
+        all.put("equilibrium.agreements", state().byName().size());
+        all.put("equilibrium.early", counters.early.sum());
+        all.put("equilibrium.malformed", counters.malformed.sum());
+        all.put("equilibrium.refused", counters.refused.sum());
+        all.put("equilibrium.reported", counters.reported.sum());
+        all.put("equilibrium.said", counters.sent.sum());
+        all.put("equilibrium.settled", counters.settled.sum());
+        return all.build();
     }
 
     private CompletableFuture<Outcome<Long>> submit(

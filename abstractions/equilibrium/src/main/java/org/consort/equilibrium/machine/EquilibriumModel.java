@@ -39,6 +39,6 @@ final class EquilibriumModel implements Model {
 
     @Override
     public Map<String, Object> detach() {
-        return Map.of("agreements", Map.copyOf(api.agreements()), "statistics", Map.copyOf(api.statistics()));
+        return Map.of("agreements", Map.copyOf(api.agreements()), "statistics", api.statistics());
     }
 }

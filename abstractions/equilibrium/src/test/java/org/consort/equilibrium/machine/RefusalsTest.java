@@ -157,7 +157,7 @@ class RefusalsTest {
             }
             node.machine.receive(new OrderedEntry(0, cluster.nodes.get(2).member, false, message));
         }
-        assertTrue(Long.parseLong(node.api().statistics().get("equilibrium.malformed")) > 10_000);
+        assertTrue(node.api().statistics().number("equilibrium.malformed") > 10_000);
         cluster.settle();
     }
 

@@ -1,5 +1,6 @@
 package org.consort.memory.machine;
 
+import org.consort.Statistics;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
@@ -151,23 +152,23 @@ final class MemoryApi implements Memory, MemoryBackend {
     }
 
     @Override
-    public Map<String, String> statistics() {
+    public Statistics statistics() {
         MemoryState state = state();
         MemoryCounters counters = registry.counters();
-        Map<String, String> all = new TreeMap<>();
-        all.put("memory.compacted", counters.compacted.toString());
-        all.put("memory.index", String.valueOf(state.index()));
-        all.put("memory.malformed", counters.malformed.toString());
-        all.put("memory.refused", counters.refused.toString());
-        all.put("memory.regions", String.valueOf(state.regions().byName().size()));
+        Statistics.Builder all = Statistics.builder();
+        all.put("memory.compacted", counters.compacted.sum());
+        all.put("memory.index", state.index());
+        all.put("memory.malformed", counters.malformed.sum());
+        all.put("memory.refused", counters.refused.sum());
+        all.put("memory.regions", state.regions().byName().size());
         all.put(
                 "memory.regions.bytes",
-                String.valueOf(state.regions().byName().values().stream()
+                state.regions().byName().values().stream()
                         .mapToLong(RegionBytes::sizeBytes)
-                        .sum()));
-        all.put("memory.allocated.bytes", String.valueOf(state.regions().allocatedBytes()));
-        all.put("memory.watches", String.valueOf(registry.watchers().size()));
-        return all;
+                        .sum());
+        all.put("memory.allocated.bytes", state.regions().allocatedBytes());
+        all.put("memory.watches", registry.watchers().size());
+        return all.build();
     }
 
     @Override

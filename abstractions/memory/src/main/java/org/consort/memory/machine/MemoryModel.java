@@ -41,7 +41,7 @@ final class MemoryModel implements Model {
                 "regions",
                 Map.copyOf(api.regions()),
                 "statistics",
-                Map.copyOf(api.statistics()),
+                api.statistics(),
                 "position",
                 api.position());
         // Sessions no longer read from here: they ask the API again, and so find the next version.

@@ -54,7 +54,7 @@ class HostileEntriesTest {
             node.entry(ByteBuffer.wrap(entry, 0, length).slice());
         }
         assertArrayEquals(before, bytes());
-        assertEquals(String.valueOf(entry.length), cluster.at(0).statistics().get("memory.malformed"));
+        assertEquals(String.valueOf(entry.length), cluster.at(0).statistics().text("memory.malformed"));
         SeededRandom random = new SeededRandom(5);
         for (int i = 0; i < 20_000; i++) {
             byte[] bent = entry.clone();
@@ -68,9 +68,9 @@ class HostileEntriesTest {
     }
 
     private void refused(String counter, ByteBuffer entry) {
-        long before = Long.parseLong(cluster.at(0).statistics().get(counter));
+        long before = cluster.at(0).statistics().number(counter);
         node.entry(entry);
-        assertEquals(String.valueOf(before + 1), cluster.at(0).statistics().get(counter));
+        assertEquals(String.valueOf(before + 1), cluster.at(0).statistics().text(counter));
     }
 
     private Optional<AtomicOperation> atomic(long offset, PrimitiveType type) {

@@ -214,7 +214,7 @@ class WatchesTest {
         heard.clear();
         cluster.settled(region.setRelease(0, new byte[] {5}));
         assertEquals(List.of("0=5"), heard);
-        assertEquals("1", cluster.at(1).statistics().get("memory.compacted"));
+        assertEquals(1, cluster.at(1).statistics().number("memory.compacted"));
     }
 
     @Test

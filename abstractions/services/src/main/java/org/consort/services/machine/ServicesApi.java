@@ -1,5 +1,6 @@
 package org.consort.services.machine;
 
+import org.consort.Statistics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -344,19 +345,19 @@ final class ServicesApi implements Services, ServiceInvoker {
     }
 
     @Override
-    public Map<String, String> statistics() {
+    public Statistics statistics() {
         ServiceCounters counters = registry.counters();
-        Map<String, String> all = new TreeMap<>();
-        all.put("services", String.valueOf(list().size()));
-        all.put("services.calls", counters.calls.toString());
-        all.put("services.mismatches", counters.mismatches.toString());
-        all.put("services.failures", counters.failures.toString());
-        all.put("services.checkpoints", counters.checkpoints.toString());
-        all.put("services.created", counters.created.toString());
-        all.put("services.malformed", counters.malformed.toString());
-        all.put("services.objects", String.valueOf(registry.names().size()));
-        all.put("services.refused", counters.refused.toString());
-        all.put("services.unknown", counters.unknown.toString());
-        return all;
+        Statistics.Builder all = Statistics.builder();
+        all.put("services", list().size());
+        all.put("services.calls", counters.calls.sum());
+        all.put("services.mismatches", counters.mismatches.sum());
+        all.put("services.failures", counters.failures.sum());
+        all.put("services.checkpoints", counters.checkpoints.sum());
+        all.put("services.created", counters.created.sum());
+        all.put("services.malformed", counters.malformed.sum());
+        all.put("services.objects", registry.names().size());
+        all.put("services.refused", counters.refused.sum());
+        all.put("services.unknown", counters.unknown.sum());
+        return all.build();
     }
 }

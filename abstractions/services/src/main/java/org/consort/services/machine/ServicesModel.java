@@ -52,6 +52,6 @@ final class ServicesModel implements Model {
                 "hasLeft",
                 false,
                 "statistics",
-                Map.copyOf(api.statistics()));
+                api.statistics());
     }
 }

@@ -106,7 +106,7 @@ class ReplicaFailuresTest extends InventoryFixture {
 
         cluster.tick(126);
 
-        assertEquals("7", cluster.at(1).statistics().get("services.failures"));
+        assertEquals(7, cluster.at(1).statistics().number("services.failures"));
     }
 
     @Test

@@ -186,7 +186,7 @@ class StateContinuityTest {
 
         assertEquals(2, add("b"));
         assertEquals(2, notes.executed);
-        assertEquals("0", cluster.at(0).statistics().get("services.mismatches"));
+        assertEquals(0, cluster.at(0).statistics().number("services.mismatches"));
     }
 
     @Test

@@ -25,7 +25,7 @@ class SnapshotCostTest {
         }
 
         // The first one, at most one while the large row is incomplete for each of its four blocks, and one with it.
-        long snapshots = Long.parseLong(group.statistics().get("storage.generation"));
+        long snapshots = group.statistics().number("storage.generation");
         assertTrue(snapshots <= 6, snapshots + " snapshots");
     }
 }

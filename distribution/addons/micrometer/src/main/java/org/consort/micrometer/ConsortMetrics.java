@@ -64,7 +64,7 @@ public final class ConsortMetrics implements MeterBinder, AutoCloseable {
         }
         for (Group.State state : Group.State.values()) {
             String name = state.name().toLowerCase(Locale.ROOT);
-            meters.add(gauge(MetricCatalogue.STATE, sample -> name.equals(sample.text("state")) ? 1 : 0)
+            meters.add(gauge(MetricCatalogue.STATE, sample -> sample.state(state))
                     .tag("state", name)
                     .register(registry));
         }

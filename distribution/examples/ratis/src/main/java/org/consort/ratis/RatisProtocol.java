@@ -1,5 +1,6 @@
 package org.consort.ratis;
 
+import org.consort.Statistics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -401,18 +402,19 @@ final class RatisProtocol implements EngineProtocol {
     }
 
     @Override
-    public Map<String, String> statistics() {
+    public Statistics statistics() {
         OrderingState state = cursor.state();
-        return new TreeMap<>(Map.of(
-                "ratis.leader", status.leader().map(MemberId::toString).orElse("none"),
-                "ratis.term", String.valueOf(status.term()),
-                "ratis.voters",
-                        list(status.voters()) + (status.oldVoters().isEmpty() ? "" : "|" + list(status.oldVoters())),
-                "ratis.applied", String.valueOf(cursor.raftIndex()),
-                "ratis.lag.bytes", String.valueOf(state.offset() - state.offsetOfSlowest())));
+        return Statistics.builder()
+                .put("ratis.leader", status.leader().map(MemberId::toString).orElse("none"))
+                .put("ratis.term", status.term())
+                .put("ratis.voters", names(status.voters()))
+                .put("ratis.voters.former", names(status.oldVoters()))
+                .put("ratis.applied", cursor.raftIndex())
+                .put("ratis.lag.bytes", state.offset() - state.offsetOfSlowest())
+                .build();
     }
 
-    private static String list(Set<MemberId> members) {
-        return members.stream().map(MemberId::toString).collect(Collectors.joining(","));
+    private static List<String> names(Set<MemberId> members) {
+        return members.stream().map(MemberId::toString).toList();
     }
 }

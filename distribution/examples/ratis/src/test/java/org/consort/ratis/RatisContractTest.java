@@ -50,15 +50,20 @@ class RatisContractTest extends ProtocolContract {
      * configuration. So nobody is elected; the guide says so.
      */
     private static boolean isChangeHalfReplicated(List<SurvivalPolicy.Left> left) {
-        List<String> configurations = left.stream()
-                .map(member -> member.statistics().get("ratis.voters"))
-                .distinct()
-                .toList();
+        List<List<List<String>>> configurations =
+                left.stream().map(RatisContractTest::halves).distinct().toList();
         List<String> alive = left.stream().map(member -> member.id().toString()).toList();
         return configurations.size() > 1
                 && configurations.stream()
-                        .anyMatch(each ->
-                                each.contains("|") && !alive.containsAll(Settings.items(each.replace('|', ','))));
+                        .anyMatch(halves -> halves.size() > 1 && !halves.stream().allMatch(alive::containsAll));
+    }
+
+    /** The voters of a member's configuration, and the former voters if the configuration is joint. */
+    private static List<List<String>> halves(SurvivalPolicy.Left member) {
+        return Stream.of("ratis.voters", "ratis.voters.former")
+                .map(member.statistics()::list)
+                .filter(half -> !half.isEmpty())
+                .toList();
     }
 
     /**
@@ -68,10 +73,7 @@ class RatisContractTest extends ProtocolContract {
     private static boolean lacksMajority(List<SurvivalPolicy.Left> left) {
         List<String> alive = left.stream().map(member -> member.id().toString()).toList();
         List<List<String>> halves = left.stream()
-                .flatMap(member ->
-                        Stream.of(member.statistics().get("ratis.voters").split("\\|")))
-                .filter(half -> !half.isEmpty())
-                .map(Settings::items)
+                .flatMap(member -> halves(member).stream())
                 .toList();
         // A member without a configuration is starting, or is a joiner that depends on the members before it.
         boolean hasOnlyJoiners = halves.isEmpty()

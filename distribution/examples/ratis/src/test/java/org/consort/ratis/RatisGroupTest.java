@@ -132,7 +132,7 @@ class RatisGroupTest {
     private static String leader(Group group) {
         Await.until(
                 "a leader",
-                () -> group.statistics().getOrDefault("ratis.leader", "").contains("#"));
-        return group.statistics().get("ratis.leader").replaceFirst("#.*", "");
+                () -> group.statistics().text("ratis.leader", "").contains("#"));
+        return group.statistics().text("ratis.leader").replaceFirst("#.*", "");
     }
 }

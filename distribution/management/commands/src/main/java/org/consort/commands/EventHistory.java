@@ -1,5 +1,6 @@
 package org.consort.commands;
 
+import org.consort.Statistics;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -58,9 +59,9 @@ public final class EventHistory implements GroupListener {
         Map<String, Object> facts = new LinkedHashMap<>(GroupJson.view(installed));
         facts.put("joined", before == null ? List.of() : others(installed, before));
         Map<String, String> why = new LinkedHashMap<>();
-        Map<String, String> statistics = group.statistics();
+        Statistics statistics = group.statistics();
         for (String name : before == null ? List.<String>of() : others(before, installed)) {
-            why.put(name, statistics.getOrDefault("member." + name + ".left", "left"));
+            why.put(name, statistics.text("member." + name + ".left", "left"));
         }
         facts.put("left", why);
         add("view", facts);

@@ -106,7 +106,7 @@ final class GroupHandlers {
                                 "/v1/groups/{group}/statistics",
                                 request -> ApiResponse.of(Map.of(
                                         "statistics",
-                                        new TreeMap<>(request.group().statistics()))))
+                                        request.group().statistics().toMap())))
                         .load(Route.Load.LOCAL),
                 Route.get("/v1/groups/{group}/history", GroupHandlers::history)
                         .query("after")

@@ -1,5 +1,7 @@
 package org.consort.http;
 
+import org.consort.VersionLevel;
+import org.consort.Statistics;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -93,19 +95,19 @@ final class GroupPulse {
         long now = System.nanoTime();
         double seconds = (now - takenNanos) / 1e9;
         takenNanos = now;
-        Map<String, String> statistics = group.statistics();
+        Statistics statistics = group.statistics();
         Map<String, Object> rates = rates(statistics, seconds);
         rates.putAll(Map.of(
                 "read",
                 probe.take(now),
                 "delivery",
-                latencies.take(statistics.getOrDefault("delivery.latency.histogram", ""))));
+                statistics.histogram("delivery.latency.histogram").map(latencies::take).orElse(Map.of())));
         Map<String, Object> facts = new LinkedHashMap<>(GroupJson.group(group));
         Optional<View> view = GroupJson.viewOf(group);
         facts.put(
                 "members",
                 view.map(each -> MemberMetrics.all(each, group, statistics)).orElse(List.of()));
-        facts.put("models", models(statistics));
+        facts.put("models", models());
         samples.add(new Sample(++taken, rates, facts));
         if (samples.size() > KEPT) {
             samples.remove();
@@ -113,18 +115,17 @@ final class GroupPulse {
         more.signalAll();
     }
 
-    /** The names without versions: the statistics have {@code control/1.0}. */
-    private static List<String> models(Map<String, String> statistics) {
-        return Stream.of(statistics.getOrDefault("wire.models", "").split(" "))
-                .map(model -> model.substring(0, Math.max(0, model.indexOf('/'))))
-                .filter(name -> !name.isEmpty())
+    private List<String> models() {
+        return group.status().versions().stream()
+                .map(VersionLevel::module)
+                .filter(module -> !module.equals(VersionLevel.HOST))
                 .toList();
     }
 
     /** Counters start with the node, so a rate needs two samples, a short time apart. */
-    private Map<String, Object> rates(Map<String, String> statistics, double seconds) {
-        long entriesNow = MemberMetrics.number(statistics, "entries");
-        long bytesNow = MemberMetrics.number(statistics, "bytes");
+    private Map<String, Object> rates(Statistics statistics, double seconds) {
+        long entriesNow = statistics.number("entries");
+        long bytesNow = statistics.number("bytes");
         boolean close = entries >= 0 && seconds < 5;
         Map<String, Object> rates = new LinkedHashMap<>();
         rates.put("time", System.currentTimeMillis());

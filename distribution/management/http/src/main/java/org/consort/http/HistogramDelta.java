@@ -1,25 +1,24 @@
 package org.consort.http;
 
+import org.consort.Statistics;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The part of a histogram that is new since it was last read. The histograms in a group's statistics, for example
- * {@code <50us:3 <100us:7 more:0}, count from the start of the node.
+ * The part of a histogram that is new since it was last read. The histograms in a group's statistics count from the
+ * start of the node.
  */
 final class HistogramDelta {
-
-    private static final Pattern STEP = Pattern.compile("<(\\d+)us:(\\d+)");
 
     private Map<Long, Long> before = Map.of();
 
     /** Upper bounds of the median and the 99th percentile since the last call; empty if there are no new values. */
-    Map<String, Object> take(String histogram) {
+    Map<String, Object> take(Statistics.Histogram histogram) {
         Map<Long, Long> now = new LinkedHashMap<>();
-        for (Matcher step = STEP.matcher(histogram); step.find(); ) {
-            now.put(Long.parseLong(step.group(1)), Long.parseLong(step.group(2)));
+        for (int i = 0; i < histogram.bounds().size(); i++) {
+            now.put(histogram.unit().toMicros(histogram.bounds().get(i)), histogram.counts().get(i));
         }
         Map<Long, Long> recent = new LinkedHashMap<>();
         now.forEach((micros, count) -> recent.put(micros, count - before.getOrDefault(micros, 0L)));

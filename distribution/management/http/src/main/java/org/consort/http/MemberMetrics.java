@@ -1,5 +1,6 @@
 package org.consort.http;
 
+import org.consort.Statistics;
 import java.util.List;
 import java.util.Map;
 import org.consort.Group;
@@ -22,9 +23,9 @@ final class MemberMetrics {
     private MemberMetrics() {}
 
     /** All members of a view, the oldest first. */
-    static List<Map<String, Object>> all(View view, Group group, Map<String, String> statistics) {
+    static List<Map<String, Object>> all(View view, Group group, Statistics statistics) {
         // The status names the oldest member if the protocol has no leader. Such a protocol lacks this statistic.
-        boolean hasLeader = statistics.containsKey(group.stack().protocol() + ".leader");
+        boolean hasLeader = statistics.has(group.stack().protocol() + ".leader");
         String leader = group.status()
                 .leader()
                 .filter(id -> hasLeader && view.contains(id))
@@ -40,24 +41,19 @@ final class MemberMetrics {
                 .toList();
     }
 
-    private static void putOwn(Map<String, Object> facts, Member member, Map<String, String> statistics) {
+    private static void putOwn(Map<String, Object> facts, Member member, Statistics statistics) {
         String prefix = "member." + member.name() + ".";
         NUMBERS.forEach((name, field) -> {
-            if (statistics.containsKey(prefix + name)) {
-                facts.put(field, number(statistics, prefix + name));
+            if (statistics.has(prefix + name)) {
+                facts.put(field, statistics.number(prefix + name));
             }
         });
-        facts.put("linkTo", !"down".equals(statistics.get(prefix + "link.to")));
-        facts.put("linkFrom", !"down".equals(statistics.get(prefix + "link.from")));
-        facts.put("suspected", "true".equals(statistics.get(prefix + "suspected")));
+        facts.put("linkTo", statistics.flag(prefix + "link.to", true));
+        facts.put("linkFrom", statistics.flag(prefix + "link.from", true));
+        facts.put("suspected", statistics.flag(prefix + "suspected", false));
     }
 
     private static String role(Group group) {
         return group.stack().protocol().equals("ring") ? "sequencer" : "leader";
-    }
-
-    /** The value of a counter; 0 if there is none of this name. */
-    static long number(Map<String, String> statistics, String name) {
-        return Long.parseLong(statistics.getOrDefault(name, "0"));
     }
 }

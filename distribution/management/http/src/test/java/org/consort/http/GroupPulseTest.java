@@ -1,5 +1,6 @@
 package org.consort.http;
 
+import org.consort.Statistics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,11 +44,11 @@ class GroupPulseTest {
 
     @Test
     void no_member_is_shown_as_the_leader_of_a_protocol_without_a_leader() {
-        assertEquals(List.of("member", "member"), roles(Map.of()));
-        assertEquals(List.of("leader", "member"), roles(Map.of(group.stack().protocol() + ".leader", A.toString())));
+        assertEquals(List.of("member", "member"), roles(Statistics.NONE));
+        assertEquals(List.of("leader", "member"), roles(Statistics.builder().put(group.stack().protocol() + ".leader", A.toString()).build()));
     }
 
-    private List<String> roles(Map<String, String> statistics) {
+    private List<String> roles(Statistics statistics) {
         return MemberMetrics.all(group.view(), group, statistics).stream()
                 .map(member -> String.valueOf(member.get("role")))
                 .toList();

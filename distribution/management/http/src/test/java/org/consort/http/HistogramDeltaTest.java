@@ -1,5 +1,8 @@
 package org.consort.http;
 
+import java.util.concurrent.TimeUnit;
+import java.util.List;
+import org.consort.Statistics.Histogram;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Map;
@@ -11,14 +14,9 @@ class HistogramDeltaTest {
 
     @Test
     void only_what_came_since_the_last_look_counts() {
-        assertEquals(Map.of(), latencies.take("<50us:900 <100us:0 <250us:0 more:0"));
+        assertEquals(Map.of(), latencies.take(new Histogram(TimeUnit.MICROSECONDS, List.of(50L, 100L, 250L), List.of(900L, 0L, 0L, 0L))));
         assertEquals(
-                Map.of("medianMicros", 100L, "p99Micros", 250L), latencies.take("<50us:901 <100us:98 <250us:2 more:0"));
-        assertEquals(Map.of(), latencies.take("<50us:901 <100us:98 <250us:2 more:0"));
-    }
-
-    @Test
-    void a_node_that_has_no_histogram_has_no_latencies() {
-        assertEquals(Map.of(), latencies.take(""));
+                Map.of("medianMicros", 100L, "p99Micros", 250L), latencies.take(new Histogram(TimeUnit.MICROSECONDS, List.of(50L, 100L, 250L), List.of(901L, 98L, 2L, 0L))));
+        assertEquals(Map.of(), latencies.take(new Histogram(TimeUnit.MICROSECONDS, List.of(50L, 100L, 250L), List.of(901L, 98L, 2L, 0L))));
     }
 }

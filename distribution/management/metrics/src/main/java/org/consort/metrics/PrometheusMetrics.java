@@ -148,7 +148,7 @@ final class PrometheusMetrics {
             for (Group.State state : Group.State.values()) {
                 String name = state.name().toLowerCase(Locale.ROOT);
                 gauge.dataPoint(GaugeDataPointSnapshot.builder()
-                        .value(name.equals(group.text("state")) ? 1 : 0)
+                        .value(group.state(state))
                         .labels(Labels.of("group", group.name(), "state", name))
                         .build());
             }

@@ -1,5 +1,7 @@
 package org.consort.monitoring;
 
+import java.util.List;
+import org.consort.Statistics;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,7 +20,6 @@ public record Metric(Kind kind, String name, String key, double scale, String he
     public enum Kind {
         GAUGE,
         COUNTER,
-        /** From a text such as {@code <50us:3 <1ms:0 more:1}. */
         HISTOGRAM
     }
 
@@ -41,38 +42,28 @@ public record Metric(Kind kind, String name, String key, double scale, String he
 
     /** Whether a sample has this metric. */
     public boolean isIn(StatisticsSample sample) {
-        return sample.has(kind == Kind.HISTOGRAM ? key + ".histogram" : key);
+        return sample.values().has(kind == Kind.HISTOGRAM ? key + ".histogram" : key);
     }
 
     /** The value in the base unit, or the sum of a histogram. 0 if the sample lacks it. */
     public double value(StatisticsSample sample) {
-        return kind == Kind.HISTOGRAM ? sample.number(key + ".sum.us") * 1e-6 : sample.number(key) * scale;
+        Statistics values = sample.values();
+        return kind == Kind.HISTOGRAM ? values.number(key + ".sum.us", 0) * 1e-6 : values.number(key, 0) * scale;
     }
 
     /**
      * The counts of a histogram, by their upper bounds in seconds. They are not cumulative.
      *
-     * @throws IllegalArgumentException if the sample has no such histogram
+     * @throws java.util.NoSuchElementException if the sample has no such histogram
      */
     public SortedMap<Double, Long> buckets(StatisticsSample sample) {
+        Statistics.Histogram histogram = sample.values().histogram(key + ".histogram").orElseThrow();
+        List<Long> bounds = histogram.bounds();
         SortedMap<Double, Long> buckets = new TreeMap<>();
-        for (String step : sample.text(key + ".histogram").split(" ")) {
-            int colon = step.indexOf(':');
-            buckets.put(bound(step.substring(0, Math.max(0, colon))), Long.parseLong(step.substring(colon + 1)));
+        for (int i = 0; i < bounds.size(); i++) {
+            buckets.put(histogram.unit().toMicros(bounds.get(i)) / 1e6, histogram.counts().get(i));
         }
+        buckets.put(Double.POSITIVE_INFINITY, histogram.counts().get(bounds.size()));
         return buckets;
-    }
-
-    private static double bound(String step) {
-        if (step.equals("more")) {
-            return Double.POSITIVE_INFINITY;
-        }
-        int unit = step.length() - 2;
-        double perSecond = switch (step.substring(Math.max(0, unit))) {
-            case "us" -> 1e6;
-            case "ms" -> 1e3;
-            default -> throw new IllegalArgumentException("invalid histogram bucket: '" + step + "'");
-        };
-        return Long.parseLong(step.substring(1, unit)) / perSecond;
     }
 }

@@ -1,5 +1,6 @@
 package com.example.sequencer;
 
+import org.consort.Statistics;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -89,10 +90,11 @@ final class Sequencer extends AbstractProtocol {
 
     /** Tells monitoring and the console that this protocol has a leader. */
     @Override
-    public Map<String, String> statistics() {
-        Map<String, String> statistics = super.statistics();
-        statistics.put(SequencerFactory.TYPE + ".leader", sequencer().toString());
-        return statistics;
+    public Statistics statistics() {
+        return Statistics.builder()
+                .putAll(super.statistics())
+                .put(SequencerFactory.TYPE + ".leader", sequencer().toString())
+                .build();
     }
 
     // The sequencer's part.

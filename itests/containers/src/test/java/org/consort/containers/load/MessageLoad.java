@@ -135,7 +135,7 @@ public final class MessageLoad extends Load {
             all.put("why", now.group().stateDetail());
             all.put("self", now.group().self().toString());
             all.put("epoch", String.valueOf(now.group().epoch()));
-            all.putAll(now.group().statistics());
+            all.putAll(now.group().statistics().toMap());
         }
     }
 }

@@ -1,5 +1,6 @@
 package org.consort.testkit.abstraction;
 
+import org.consort.Statistics;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -185,8 +186,8 @@ public final class StubGroup implements Group, GroupAdmin, GroupSpi {
     }
 
     @Override
-    public Map<String, String> statistics() {
-        return Map.of();
+    public Statistics statistics() {
+        return Statistics.NONE;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.consort.testkit.protocol;
 
+import org.consort.Statistics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -134,7 +135,7 @@ abstract class MachineClauses extends ProtocolSuite {
         if (survival() instanceof ByVotes votes) {
             LoneMachine lone = new LoneMachine(factory(), 1);
             String key = votes.type() + ".voters";
-            assertTrue(lone.machine().statistics().containsKey(key), "the statistics lack " + key);
+            assertTrue(lone.machine().statistics().has(key), "the statistics lack " + key);
             lone.close();
         }
     }
@@ -230,8 +231,8 @@ abstract class MachineClauses extends ProtocolSuite {
     @Test
     protected void statistics_have_names_and_values() {
         LoneMachine lone = new LoneMachine(factory(), 1);
-        Map<String, String> statistics = lone.machine().statistics();
-        assertFalse(statistics.isEmpty());
+        Statistics statistics = lone.machine().statistics();
+        assertFalse(statistics.names().isEmpty());
         lone.close();
     }
 

@@ -1,5 +1,6 @@
 package org.consort.testkit.sim;
 
+import org.consort.Statistics;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -9,9 +10,9 @@ import org.consort.View;
  * Requires a group to continue while a quorum of its voters is alive. A quorum is more than half of the voters. Exactly
  * half is enough if every death can be proven and the policy is not static.
  *
- * <p>The voters are read from the statistics of the member with the longest log. {@code TYPE.voters} lists their
- * identities, separated by commas; a bar separates the two halves of a joint configuration. {@code TYPE.last} is the
- * end of the log, as {@code term.position}.
+ * <p>The voters are read from the statistics of the member with the longest log. The list {@code TYPE.voters} has their
+ * identities, and the list {@code TYPE.voters.former} has the other half of a joint configuration. The numbers
+ * {@code TYPE.last.term} and {@code TYPE.last.position} give the end of the log.
  *
  * @param type the protocol's type
  * @param isProven true if every death can be proven after the last fault
@@ -21,16 +22,12 @@ public record ByVotes(String type, boolean isProven) implements SurvivalPolicy {
     @Override
     public boolean mayStall(List<Left> left) {
         Left furthest = left.stream()
-                .max(Comparator.comparingLong((Left member) -> last(member.statistics(), 0))
-                        .thenComparingLong(member -> last(member.statistics(), 1)))
+                .max(Comparator.comparingLong((Left member) -> member.statistics().number(type + ".last.term", 0))
+                        .thenComparingLong(member -> member.statistics().number(type + ".last.position", 0)))
                 .orElseThrow();
-        String voters = furthest.statistics().getOrDefault(type + ".voters", "");
-        for (String part : voters.split("\\|")) {
-            if (!isQuorum(List.of(part.split(",")), left, furthest.view())) {
-                return true;
-            }
-        }
-        return false;
+        List<String> former = furthest.statistics().list(type + ".voters.former");
+        return !isQuorum(furthest.statistics().list(type + ".voters"), left, furthest.view())
+                || !former.isEmpty() && !isQuorum(former, left, furthest.view());
     }
 
     private boolean isQuorum(List<String> voters, List<Left> left, View view) {
@@ -46,9 +43,5 @@ public record ByVotes(String type, boolean isProven) implements SurvivalPolicy {
                 .count();
         return majority
                 && (alive.size() == voters.size() || named > view.quorumOf().size() / 2);
-    }
-
-    private long last(Map<String, String> statistics, int part) {
-        return Long.parseLong(statistics.getOrDefault(type + ".last", "0.0").split("\\.")[part]);
     }
 }

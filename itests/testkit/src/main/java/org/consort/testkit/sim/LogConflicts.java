@@ -95,6 +95,6 @@ final class LogConflicts {
     private static String groupId(SimNode node) {
         return node.isActive()
                 ? Long.toHexString(node.group().view().timeline())
-                : node.group().statistics().getOrDefault("storage.group.id", "");
+                : node.group().statistics().text("storage.group.id", "");
     }
 }

@@ -138,7 +138,7 @@ final class SimNode {
 
     /** Whether its group runs on this transport, as far as it knows. */
     boolean isOver(String transport) {
-        return transport.equals(group.statistics().get("transport"));
+        return transport.equals(group.statistics().text("transport"));
     }
 
     /** Updates a module to another version. Running the result brings that version at once, if it is not there yet. */
@@ -174,7 +174,7 @@ final class SimNode {
             }
             if (!out
                     && !sim.application().injectsProtocolFailures()
-                    && !"0".equals(group.statistics().get("protocol.failures"))) {
+                    && group.statistics().number("protocol.failures") != 0) {
                 // The node would rejoin, which must not hide the protocol's bug.
                 sim.fail("the protocol of " + known + " threw an exception (CONSORT-H104): " + group.stateDetail());
             }

@@ -1,5 +1,6 @@
 package org.consort.testkit.sim;
 
+import org.consort.Statistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,12 +22,11 @@ public interface SurvivalPolicy {
      *     the remaining ones
      * @param statistics the statistics of its protocol
      */
-    record Left(MemberId id, View view, Set<MemberId> diedInContact, Map<String, String> statistics) {
+    record Left(MemberId id, View view, Set<MemberId> diedInContact, Statistics statistics) {
 
-        /** Copies the collections. */
+        /** Copies the set. */
         public Left {
             diedInContact = Set.copyOf(diedInContact);
-            statistics = Map.copyOf(statistics);
         }
     }
 

@@ -82,7 +82,7 @@ public abstract class AttackContract {
 
     /** A statistic of the victim. */
     protected final long counter(String name) {
-        return Long.parseLong(victim.statistics().get(name));
+        return victim.statistics().number(name);
     }
 
     /** Connects to the victim. */

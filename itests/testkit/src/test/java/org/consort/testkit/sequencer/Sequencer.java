@@ -1,5 +1,6 @@
 package org.consort.testkit.sequencer;
 
+import org.consort.Statistics;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -398,7 +399,7 @@ final class Sequencer implements Protocol {
     }
 
     @Override
-    public Map<String, String> statistics() {
-        return Map.of("held", held.size() + "", "delivered", delivered + "", "change", change.toString());
+    public Statistics statistics() {
+        return Statistics.builder().put("held", held.size()).put("delivered", delivered).put("change", change.toString()).build();
     }
 }

@@ -1,5 +1,6 @@
 package org.consort.host.member;
 
+import org.consort.Statistics;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Collection;
@@ -226,17 +227,17 @@ public final class LocalMember {
     }
 
     /** Adds this member's statistics, by name. Any thread. */
-    public void describe(Map<String, String> into) {
-        into.put("inbox.bytes", String.valueOf(parts.submissions.usedBytes()));
-        into.put("inbox.entries", String.valueOf(parts.submissions.waitingEntries()));
-        into.put("inbox.busy", String.valueOf(parts.submissions.busyCount()));
-        into.put("inbox.waits.ms", String.valueOf(parts.submissions.waitsNanos() / 1_000_000));
-        into.put("thread.silent.ms", String.valueOf(threadSilence().toMillis()));
-        into.put("epochs.retired", String.valueOf(parts.epochs.retired()));
+    public void describe(Statistics.Builder into) {
+        into.put("inbox.bytes", parts.submissions.usedBytes());
+        into.put("inbox.entries", parts.submissions.waitingEntries());
+        into.put("inbox.busy", parts.submissions.busyCount());
+        into.put("inbox.waits.ms", parts.submissions.waitsNanos() / 1_000_000);
+        into.put("thread.silent.ms", threadSilence().toMillis());
+        into.put("epochs.retired", parts.epochs.retired());
         into.put("wire.protocols", String.join(" ", context.group().protocolVersions()));
         into.put("wire.models", String.join(" ", owner.models().versions()));
-        into.put("recent.log.bytes", String.valueOf(parts.retention.heldBytes()));
-        into.put("transfers.serving", String.valueOf(parts.sponsor.transfers()));
+        into.put("recent.log.bytes", parts.retention.heldBytes());
+        into.put("transfers.serving", parts.sponsor.transfers());
         parts.storage.describe(into);
         parts.state
                 .findView()

@@ -1,5 +1,6 @@
 package org.consort.host.member;
 
+import org.consort.Statistics;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +51,7 @@ final class MemberStatistics implements MembershipListener {
     private final Epochs epochs;
     private final Map<MemberId, ReceivedReport> heard = new HashMap<>();
     private final Map<MemberId, Departure> gone = new LinkedHashMap<>();
-    private volatile Map<String, String> published = Map.of();
+    private volatile Statistics published = Statistics.NONE;
     private volatile Map<String, Departure> departuresByName = Map.of();
     private volatile boolean hasLastCopy;
     private MemberReport.Capacity reported;
@@ -109,7 +110,7 @@ final class MemberStatistics implements MembershipListener {
             nextStatisticsNanos = now + STATISTICS_NANOS;
             context.counters().set(Count.PAUSES_OWN, silence.ownPauses());
             epochs.protocol().ifPresent(p -> {
-                Map<String, String> ofProtocol = p.statistics();
+                Statistics ofProtocol = p.statistics();
                 context.status().statistics(ofProtocol);
                 sendReport(ofProtocol, now);
             });
@@ -117,14 +118,11 @@ final class MemberStatistics implements MembershipListener {
     }
 
     /** Sends this member's report to the others. */
-    private void sendReport(Map<String, String> ofProtocol, long nowNanos) {
+    private void sendReport(Statistics ofProtocol, long nowNanos) {
         if (!context.isServing()) {
             return;
         }
-        windowBytes = ofProtocol.entrySet().stream()
-                .filter(each -> each.getKey().endsWith(WINDOW))
-                .mapToLong(each -> Long.parseLong(each.getValue()))
-                .sum();
+        windowBytes = ofProtocol.number(state.namedStack().protocol() + WINDOW, 0);
         for (Peer peer : peers.members()) {
             if (peer.isOutboundUp()) {
                 ReceivedReport last = heard.get(peer.id);
@@ -207,7 +205,7 @@ final class MemberStatistics implements MembershipListener {
         while (gone.size() > REMEMBERED) {
             gone.remove(gone.keySet().iterator().next());
         }
-        Map<String, String> all = new TreeMap<>();
+        Statistics.Builder all = Statistics.builder();
         Map<String, Departure> departures = new HashMap<>();
         gone.forEach((id, why) -> {
             departures.put(id.name(), why);
@@ -222,9 +220,9 @@ final class MemberStatistics implements MembershipListener {
         for (Peer peer : peers.members()) {
             put(all, peer, heard.get(peer.id), ahead);
         }
-        all.put("response.timeout.ms", String.valueOf(response.ownNanos() / 1_000_000));
+        all.put("response.timeout.ms", response.ownNanos() / 1_000_000);
         hasLastCopy = state.hasLastCopy();
-        published = all;
+        published = all.build();
     }
 
     /**
@@ -240,27 +238,27 @@ final class MemberStatistics implements MembershipListener {
         return peer.hasDeparted() ? Departure.SILENT : Departure.LEFT;
     }
 
-    private void put(Map<String, String> all, Peer peer, @Nullable ReceivedReport last, long ahead) {
-        all.put(name(peer.id, "link.to"), peer.isOutboundUp() ? "up" : "down");
-        all.put(name(peer.id, "link.from"), peer.isInboundUp() ? "up" : "down");
-        all.put(name(peer.id, "suspected"), String.valueOf(detector.suspects(peer, context.now())));
+    private void put(Statistics.Builder all, Peer peer, @Nullable ReceivedReport last, long ahead) {
+        all.put(name(peer.id, "link.to"), peer.isOutboundUp());
+        all.put(name(peer.id, "link.from"), peer.isInboundUp());
+        all.put(name(peer.id, "suspected"), detector.suspects(peer, context.now()));
         long responseNanos =
                 ResponseTimeout.of(peer, context.settings().timing().responseNanos());
-        all.put(name(peer.id, "response.timeout.ms"), String.valueOf(responseNanos / 1_000_000));
+        all.put(name(peer.id, "response.timeout.ms"), responseNanos / 1_000_000);
         if (last != null) {
             put(all, peer.id, last.report(), last.behind() + ahead);
             if (last.roundTripNanos() > 0) {
-                all.put(name(peer.id, "round.trip.us"), String.valueOf(last.roundTripNanos() / 1000));
+                all.put(name(peer.id, "round.trip.us"), last.roundTripNanos() / 1000);
             }
         }
     }
 
-    private static void put(Map<String, String> all, MemberId id, MemberReport report, long behind) {
-        all.put(name(id, "behind"), String.valueOf(Math.max(0, behind)));
-        all.put(name(id, "window.bytes"), String.valueOf(report.windowBytes()));
-        all.put(name(id, "callbacks.bytes"), String.valueOf(report.callbackBytes()));
-        all.put(name(id, "pause.count"), String.valueOf(report.pauses()));
-        all.put(name(id, "pause.last.us"), String.valueOf(report.pauseMicros()));
+    private static void put(Statistics.Builder all, MemberId id, MemberReport report, long behind) {
+        all.put(name(id, "behind"), Math.max(0, behind));
+        all.put(name(id, "window.bytes"), report.windowBytes());
+        all.put(name(id, "callbacks.bytes"), report.callbackBytes());
+        all.put(name(id, "pause.count"), report.pauses());
+        all.put(name(id, "pause.last.us"), report.pauseMicros());
     }
 
     private static String name(MemberId id, String what) {
@@ -268,7 +266,7 @@ final class MemberStatistics implements MembershipListener {
     }
 
     /** Any thread. */
-    void describe(Map<String, String> into) {
+    void describe(Statistics.Builder into) {
         into.putAll(published);
     }
 

@@ -1,5 +1,6 @@
 package org.consort.links.transport;
 
+import org.consort.Statistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -76,7 +77,7 @@ public abstract class LinkTransport<C extends LinkChannel, L extends LinkEventLo
     protected void onClosed() {}
 
     /** Adds the statistics that only this type of transport has. */
-    protected void addStatistics(Map<String, String> into) {}
+    protected void addStatistics(Statistics.Builder into) {}
 
     @Override
     public final String type() {
@@ -101,12 +102,12 @@ public abstract class LinkTransport<C extends LinkChannel, L extends LinkEventLo
     }
 
     @Override
-    public final Map<String, String> statistics() {
-        Map<String, String> all = new TreeMap<>(counters.read());
+    public final Statistics statistics() {
+        Statistics.Builder all = Statistics.builder().putAll(counters.read());
         all.put("address", address());
-        all.put("groups", String.valueOf(channels.count()));
+        all.put("groups", channels.count());
         addStatistics(all);
-        return all;
+        return all.build();
     }
 
     @Override

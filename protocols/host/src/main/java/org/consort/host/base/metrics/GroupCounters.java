@@ -1,5 +1,8 @@
 package org.consort.host.base.metrics;
 
+import org.jspecify.annotations.Nullable;
+import org.consort.MemberId;
+import org.consort.Statistics;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +39,7 @@ public final class GroupCounters {
         TRANSFER_RECEIVED_BYTES,
         /** How often this member began to limit the group's writes for a joiner. */
         TRANSFER_THROTTLES,
-        /** How often the member that orders the log has changed, checked once a second. */
+        /** How often the member that orders the log has changed. */
         LEADER_CHANGES,
         REJOINS,
         /** How often an exception of its protocol ended this node's member. */
@@ -82,7 +85,7 @@ public final class GroupCounters {
             new LatencyHistogram(PAUSES_KEPT, TimeUnit.MILLISECONDS, PAUSE_BOUNDS_MILLIS);
     private final LatencyHistogram latencies = new LatencyHistogram(0, TimeUnit.MICROSECONDS, LATENCY_BOUNDS_MICROS);
     private final LatencyHistogram fsyncs = new LatencyHistogram(0, TimeUnit.MICROSECONDS, LATENCY_BOUNDS_MICROS);
-    private String leader = "";
+    private @Nullable MemberId leader;
     private final AtomicLongArray values = new AtomicLongArray(Count.values().length);
 
     /** How long changes of the stack interrupted deliveries. */
@@ -122,10 +125,10 @@ public final class GroupCounters {
         return values.get(count.ordinal());
     }
 
-    /** The member that orders the log now; {@code none} if it is not known. Group's thread. */
-    public void leader(String now) {
-        if (!now.equals("none") && !now.equals(leader)) {
-            add(Count.LEADER_CHANGES, leader.isEmpty() ? 0 : 1);
+    /** Counts a change of the member that orders the log. Group's thread. */
+    public void leader(MemberId now) {
+        if (!now.equals(leader)) {
+            add(Count.LEADER_CHANGES, leader == null ? 0 : 1);
             leader = now;
         }
     }
@@ -142,15 +145,12 @@ public final class GroupCounters {
         values.setRelease(count.ordinal(), values.getPlain(count.ordinal()) + by);
     }
 
-    public void describe(Map<String, String> into) {
+    public void describe(Statistics.Builder into) {
         for (Count count : Count.values()) {
-            into.put(count.label(), String.valueOf(get(count)));
+            into.put(count.label(), get(count));
         }
-        long changes = pauses.count();
-        into.put("stack.pause.count", String.valueOf(changes));
-        if (changes > 0) {
-            pauses.describe("stack.pause", into);
-        }
+        into.put("stack.pause.count", pauses.count());
+        pauses.describe("stack.pause", into);
         latencies.describe("delivery.latency", into);
         fsyncs.describe("storage.fsync", into);
     }

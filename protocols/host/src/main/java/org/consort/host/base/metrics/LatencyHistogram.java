@@ -1,5 +1,8 @@
 package org.consort.host.base.metrics;
 
+import java.util.stream.IntStream;
+import java.util.List;
+import org.consort.Statistics;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +19,7 @@ public final class LatencyHistogram {
     private static final int[] PERCENTILES = {50, 90, 99};
 
     private final TimeUnit unit;
+    private final List<Long> bounds;
     private final long[] boundsNanos;
     private final AtomicLongArray buckets;
     private final AtomicLong sumNanos = new AtomicLong();
@@ -32,6 +36,7 @@ public final class LatencyHistogram {
      */
     LatencyHistogram(int keep, TimeUnit unit, long... bounds) {
         this.unit = unit;
+        this.bounds = LongStream.of(bounds).boxed().toList();
         this.boundsNanos = LongStream.of(bounds).map(unit::toNanos).toArray();
         this.buckets = new AtomicLongArray(bounds.length + 1);
         this.latestNanos = new long[keep];
@@ -72,23 +77,14 @@ public final class LatencyHistogram {
      * Puts {@code NAME.histogram} and {@code NAME.sum.us}. If values are kept, also puts the last, the percentiles and
      * the maximum.
      */
-    void describe(String name, Map<String, String> into) {
-        String symbol = unit == TimeUnit.MILLISECONDS ? "ms:" : "us:";
-        StringBuilder text = new StringBuilder();
-        for (int bucket = 0; bucket < boundsNanos.length; bucket++) {
-            long bound = unit.convert(boundsNanos[bucket], TimeUnit.NANOSECONDS);
-            text.append('<')
-                    .append(bound)
-                    .append(symbol)
-                    .append(buckets.get(bucket))
-                    .append(' ');
-        }
-        into.put(name + ".histogram", text + "more:" + buckets.get(boundsNanos.length));
-        into.put(name + ".sum.us", String.valueOf(sumNanos.get() / 1000));
+    void describe(String name, Statistics.Builder into) {
+        List<Long> counts = IntStream.range(0, buckets.length()).mapToObj(buckets::get).toList();
+        into.put(name + ".histogram", new Statistics.Histogram(unit, bounds, counts));
+        into.put(name + ".sum.us", sumNanos.get() / 1000);
         describeLatest(name, into);
     }
 
-    private synchronized void describeLatest(String name, Map<String, String> into) {
+    private synchronized void describeLatest(String name, Statistics.Builder into) {
         if (kept == 0) {
             return;
         }
@@ -96,9 +92,9 @@ public final class LatencyHistogram {
         Arrays.sort(sorted);
         for (int percentile : PERCENTILES) {
             int rank = (sorted.length * percentile + 99) / 100;
-            into.put(name + ".p" + percentile + ".us", String.valueOf(sorted[rank - 1] / 1000));
+            into.put(name + ".p" + percentile + ".us", sorted[rank - 1] / 1000);
         }
-        into.put(name + ".last.us", String.valueOf(lastMicros()));
-        into.put(name + ".max.us", String.valueOf(maxNanos / 1000));
+        into.put(name + ".last.us", lastMicros());
+        into.put(name + ".max.us", maxNanos / 1000);
     }
 }

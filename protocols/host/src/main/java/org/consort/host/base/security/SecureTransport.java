@@ -1,5 +1,6 @@
 package org.consort.host.base.security;
 
+import org.consort.Statistics;
 import java.util.Map;
 import java.util.Optional;
 import org.consort.spi.transport.Channel;
@@ -55,7 +56,7 @@ final class SecureTransport implements Transport {
     }
 
     @Override
-    public Map<String, String> statistics() {
+    public Statistics statistics() {
         return open.statistics();
     }
 

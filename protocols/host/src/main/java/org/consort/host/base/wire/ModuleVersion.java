@@ -1,5 +1,6 @@
 package org.consort.host.base.wire;
 
+import org.consort.VersionLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,7 @@ public record ModuleVersion(String name, WireVersion wire) {
      * The host's own entries and its part of a snapshot. A change needs a new minor number, and must have no effect
      * until the group's version level has reached it: members ignore entries that they can't decode.
      */
-    public static final ModuleVersion HOST = new ModuleVersion("host", WireVersion.FIRST);
+    public static final ModuleVersion HOST = new ModuleVersion(VersionLevel.HOST, WireVersion.FIRST);
 
     /** Reads one; without a version it is the first. */
     public static ModuleVersion parse(String text) {

@@ -1,5 +1,6 @@
 package org.consort.host.durable.storage;
 
+import org.consort.Statistics;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -418,14 +419,14 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         return failing.isRaised();
     }
 
-    public void describe(Map<String, String> into) {
+    public void describe(Statistics.Builder into) {
         LogCompactor compactor = present;
         if (compactor != null) {
             EpochLog epochLog = compactor.epochLog();
-            into.put("storage.log.number", String.valueOf(epochLog.number()));
-            into.put("storage.generation", String.valueOf(epochLog.generation()));
-            into.put("storage.log.bytes", String.valueOf(epochLog.bytes()));
-            into.put("storage.waiting.bytes", String.valueOf(epochLog.waitingBytes()));
+            into.put("storage.log.number", epochLog.number());
+            into.put("storage.generation", epochLog.generation());
+            into.put("storage.log.bytes", epochLog.bytes());
+            into.put("storage.waiting.bytes", epochLog.waitingBytes());
             into.put("storage.trouble", epochLog.error());
         }
     }

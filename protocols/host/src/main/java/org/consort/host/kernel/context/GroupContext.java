@@ -1,5 +1,6 @@
 package org.consort.host.kernel.context;
 
+import org.consort.Statistics;
 import java.util.List;
 import java.util.Map;
 import org.consort.GroupSettings;
@@ -75,15 +76,15 @@ public record GroupContext(
     }
 
     /** Adds the statistics of the counters and callbacks, by name. */
-    public void describe(Map<String, String> into) {
+    public void describe(Statistics.Builder into) {
         status.describe(into);
         counters.describe(into);
         memory.describe(into);
         into.put("security", security.settings().level().toString());
-        into.put("suspicion.timeout.ms", String.valueOf(settings.timing().suspicionNanos() / 1_000_000));
-        into.put("callbacks.queued", String.valueOf(executors.callbacks().queued()));
-        into.put("callbacks.bytes", String.valueOf(executors.callbacks().queuedBytes()));
-        into.put("callbacks.done", String.valueOf(executors.callbacks().done()));
+        into.put("suspicion.timeout.ms", settings.timing().suspicionNanos() / 1_000_000);
+        into.put("callbacks.queued", executors.callbacks().queued());
+        into.put("callbacks.bytes", executors.callbacks().queuedBytes());
+        into.put("callbacks.done", executors.callbacks().done());
     }
 
     /**

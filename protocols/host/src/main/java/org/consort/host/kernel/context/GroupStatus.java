@@ -1,5 +1,6 @@
 package org.consort.host.kernel.context;
 
+import org.consort.Statistics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -98,7 +99,7 @@ public final class GroupStatus {
     private volatile String transport;
     private volatile List<Path> rescueFiles = List.of();
     private volatile Optional<Condition> rescueFailure = Optional.empty();
-    private volatile Map<String, String> protocolStatistics = Map.of();
+    private volatile Statistics protocolStatistics = Statistics.NONE;
     private volatile OptionalLong warningDueNanos = OptionalLong.empty();
 
     /** @param stack with which this node would bootstrap the group */
@@ -161,6 +162,7 @@ public final class GroupStatus {
     }
 
     public void leader(Optional<MemberId> now) {
+        now.ifPresent(counters::leader);
         leader = now;
     }
 
@@ -211,7 +213,7 @@ public final class GroupStatus {
     }
 
     /** The member is in its first view. */
-    public void entered(View first, ProtocolStack on, long inEpoch, Map<String, String> ofProtocol) {
+    public void entered(View first, ProtocolStack on, long inEpoch, Statistics ofProtocol) {
         if (!on.protocol().equals(stack.protocol())) {
             // This node has missed a change, so it does not know what ran before.
             previousProtocol = Optional.empty();
@@ -235,7 +237,7 @@ public final class GroupStatus {
     }
 
     /** Another epoch has begun. */
-    public void stackChanged(ProtocolStack on, long begun, Map<String, String> ofProtocol) {
+    public void stackChanged(ProtocolStack on, long begun, Statistics ofProtocol) {
         if (!on.protocol().equals(stack.protocol())) {
             previousProtocol = Optional.of(stack);
         }
@@ -369,8 +371,7 @@ public final class GroupStatus {
     }
 
     /** The protocol's statistics: reported when it begins, and about once a second. */
-    public void statistics(Map<String, String> ofProtocol) {
-        counters.leader(ofProtocol.getOrDefault(stack.protocol() + ".leader", "none"));
+    public void statistics(Statistics ofProtocol) {
         protocolStatistics = ofProtocol;
     }
 
@@ -379,19 +380,19 @@ public final class GroupStatus {
     }
 
     /** Adds the statistics of the protocol and of this status, by name. */
-    public void describe(Map<String, String> into) {
+    public void describe(Statistics.Builder into) {
         into.putAll(protocolStatistics);
         MemberExecutor clock = member;
         if (clock != null) {
-            into.put("blocked.ms", String.valueOf(blocked.millis(clock.nowNanos())));
+            into.put("blocked.ms", blocked.millis(clock.nowNanos()));
         }
         into.put("state", state().name().toLowerCase(Locale.ROOT));
-        into.put("epoch", String.valueOf(epoch));
+        into.put("epoch", epoch);
         into.put("stack", stack().toString());
-        into.put("view.number", String.valueOf(view().map(View::number).orElse(0L)));
-        into.put("view.members", String.valueOf(view().map(View::size).orElse(0)));
-        into.put("rescue.files", String.valueOf(rescueFiles.size()));
+        into.put("view.number", view().map(View::number).orElse(0L));
+        into.put("view.members", view().map(View::size).orElse(0));
+        into.put("rescue.files", rescueFiles.size());
         into.put("transport", transport);
-        into.put("voters.missing", String.valueOf(voters.missing().size()));
+        into.put("voters.missing", voters.missing().size());
     }
 }

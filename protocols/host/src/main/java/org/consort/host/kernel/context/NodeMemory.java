@@ -1,5 +1,6 @@
 package org.consort.host.kernel.context;
 
+import org.consort.Statistics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -209,12 +210,12 @@ public final class NodeMemory {
             }
         }
 
-        void describe(Map<String, String> into) {
+        void describe(Statistics.Builder into) {
             synchronized (NodeMemory.this) {
-                into.put("budget.bytes", String.valueOf(bytes()));
-                into.put("budget.message.bytes", String.valueOf(messageBytes));
-                into.put("budget.state.bytes", String.valueOf(smallest.stateBytes()));
-                into.put("budget.state.used.bytes", String.valueOf(stateBytes()));
+                into.put("budget.bytes", bytes());
+                into.put("budget.message.bytes", messageBytes);
+                into.put("budget.state.bytes", smallest.stateBytes());
+                into.put("budget.state.used.bytes", stateBytes());
             }
         }
 

@@ -1,5 +1,6 @@
 package org.consort.host.kernel.modules;
 
+import org.consort.Statistics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -324,7 +325,7 @@ public final class GuardedProtocol implements DurableProtocol, VotingProtocol, E
     }
 
     @Override
-    public Map<String, String> statistics() {
+    public Statistics statistics() {
         return call(() -> protocol.statistics());
     }
 }

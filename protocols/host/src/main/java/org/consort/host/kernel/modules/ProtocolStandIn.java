@@ -1,5 +1,6 @@
 package org.consort.host.kernel.modules;
 
+import org.consort.Statistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -152,8 +153,8 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
         }
 
         @Override
-        public Map<String, String> statistics() {
-            return Map.of();
+        public Statistics statistics() {
+            return Statistics.NONE;
         }
     }
 }

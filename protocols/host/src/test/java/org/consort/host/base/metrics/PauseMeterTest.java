@@ -1,5 +1,6 @@
 package org.consort.host.base.metrics;
 
+import org.consort.Statistics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -58,7 +59,7 @@ class PauseMeterTest {
     @Test
     void a_histogram_tells_how_many_pauses_were_how_long() {
         GroupCounters counters = new GroupCounters();
-        assertEquals(Map.of("stack.pause.count", "0"), described(counters));
+        assertEquals("0", described(counters).get("stack.pause.count"));
         for (long micros : List.of(300, 900, 1500, 4000, 9000, 70_000, 2_000_000)) {
             counters.pauses().add(micros * 1000);
         }
@@ -85,8 +86,9 @@ class PauseMeterTest {
     }
 
     private static Map<String, String> described(GroupCounters counters) {
-        Map<String, String> told = new TreeMap<>();
-        counters.describe(told);
+        Statistics.Builder statistics = Statistics.builder();
+        counters.describe(statistics);
+        Map<String, String> told = statistics.build().toMap();
         told.keySet().removeIf(key -> !key.startsWith("stack.pause."));
         return told;
     }

@@ -1,5 +1,6 @@
 package org.consort.host.base.security;
 
+import org.consort.Statistics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -58,8 +59,8 @@ class GroupSecurityTest {
         }
 
         @Override
-        public Map<String, String> statistics() {
-            return Map.of();
+        public Statistics statistics() {
+            return Statistics.NONE;
         }
 
         @Override
