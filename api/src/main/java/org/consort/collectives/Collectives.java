@@ -1,5 +1,6 @@
 package org.consort.collectives;
 
+import org.consort.spi.model.Cancellable;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.NotExecutedException;
@@ -39,6 +40,7 @@ public interface Collectives {
      *     needed gets {@link CollectiveError#ENDED}
      * @throws IllegalArgumentException if the name or the size is invalid
      */
+    @Cancellable
     CompletableFuture<Communicator> join(String name, int size, FailureMode mode);
 
     /**

@@ -1,5 +1,6 @@
 package org.consort.database;
 
+import org.consort.spi.model.Cancellable;
 import org.consort.Statistics;
 import java.time.Duration;
 import java.util.List;
@@ -110,6 +111,7 @@ public interface Database {
      * <p>Cancelling the future, or its timeout, ends the transaction: the body does not start again, and a running
      * body's writes are discarded. A commit that was already submitted may still succeed.
      */
+    @Cancellable
     <T> CompletableFuture<T> transact(TransactionContext.Body<T> body);
 
     /**
@@ -119,6 +121,7 @@ public interface Database {
      * works as with {@link #transact(TransactionContext.Body)}, and also withdraws the request for the locks. A running
      * body keeps the locks until it returns, or the caller's bundle stops.
      */
+    @Cancellable
     <T> CompletableFuture<T> transact(LockRequest locks, TransactionContext.Body<T> body);
 
     // Locks
@@ -132,6 +135,7 @@ public interface Database {
      * <p>To give up, cancel the future itself, not one that depends on it. The request is then withdrawn, even if the
      * locks have just been granted. {@code orTimeout} has the same effect.
      */
+    @Cancellable
     CompletableFuture<LockHandle> lock(LockRequest request);
 
     /**
@@ -141,6 +145,7 @@ public interface Database {
      * @param timeout see {@link LockRequest#timeout()}
      * @throws IllegalArgumentException if {@code permits} is not positive
      */
+    @Cancellable
     CompletableFuture<LockHandle> acquirePermit(String table, Key key, int permits, Optional<Duration> timeout);
 
     /**

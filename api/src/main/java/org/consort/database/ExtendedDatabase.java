@@ -1,5 +1,6 @@
 package org.consort.database;
 
+import org.consort.spi.model.Cancellable;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Provisional;
 import org.osgi.annotation.versioning.ProviderType;
@@ -42,6 +43,7 @@ public interface ExtendedDatabase extends Database {
      * {@link Transaction.Builder#ifNoTurn}. Otherwise it works like a {@link #lock}, but {@link #locks} does not list
      * it. Give it a lease.
      */
+    @Cancellable
     CompletableFuture<LockHandle> acquireTurn(LockRequest request);
 
     /**

@@ -1,5 +1,6 @@
 package org.consort.memory;
 
+import org.consort.spi.model.Cancellable;
 import org.consort.Statistics;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -100,6 +101,7 @@ public interface Memory {
      * @throws IllegalArgumentException if the name is invalid, or the number of parties not from 1 to
      *     {@link BarrierResult#MAX_PARTIES}
      */
+    @Cancellable
     CompletableFuture<BarrierResult> awaitBarrier(String name, int parties);
 
     /**

@@ -1,5 +1,12 @@
 package org.consort.objects;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import org.consort.spi.model.StateMachineContext;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.Cancellable;
+import org.consort.spi.Settings;
+import java.util.concurrent.CompletableFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -40,7 +47,7 @@ class GroupClientTest {
 
     @RegisterExtension
     final ConsortExtension consort =
-            ConsortExtension.withMembers(1).models(factory).settings(group -> group.with("leave.grace.ms", "1000"));
+            ConsortExtension.withMembers(1).models(factory, new GateFactory()).settings(group -> group.with("leave.grace.ms", "1000"));
 
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
@@ -90,6 +97,64 @@ class GroupClientTest {
         Caller.awaitLocks(group, 1);
         others.unlock();
         Caller.awaitLocks(group, 0);
+    }
+
+    @Test
+    void only_the_cancellable_calls_of_a_third_party_model_end_with_the_client() {
+        GroupClient client = new GroupClient(consort.group("a"), "bundle shop");
+        CompletableFuture<Void> waiting = client.group().get(Gate.class).awaitOpening();
+        CompletableFuture<Void> running = client.group().get(Gate.class).lock();
+        client.close().join();
+
+        assertTrue(waiting.isCompletedExceptionally());
+        assertFalse(running.isDone());
+    }
+
+    /** The API of a model that never answers. */
+    public interface Gate {
+        @Cancellable
+        CompletableFuture<Void> awaitOpening();
+
+        CompletableFuture<Void> lock();
+    }
+
+    private final class GateFactory implements ModelFactory {
+        @Override
+        public String name() {
+            return "gate";
+        }
+
+        @Override
+        public Class<?> type() {
+            return Gate.class;
+        }
+
+        @Override
+        public Model create(Settings settings, Group group) {
+            Model anyState = factory.create(settings, group);
+            Gate gate = new Gate() {
+                @Override
+                public CompletableFuture<Void> awaitOpening() {
+                    return new CompletableFuture<>();
+                }
+
+                @Override
+                public CompletableFuture<Void> lock() {
+                    return new CompletableFuture<>();
+                }
+            };
+            return new Model() {
+                @Override
+                public Object api() {
+                    return gate;
+                }
+
+                @Override
+                public StateMachine machine(StateMachineContext context) {
+                    return anyState.machine(context);
+                }
+            };
+        }
     }
 
     @Test

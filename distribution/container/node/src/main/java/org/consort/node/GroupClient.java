@@ -1,5 +1,6 @@
 package org.consort.node;
 
+import org.consort.spi.model.Cancellable;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -37,10 +38,6 @@ import org.slf4j.LoggerFactory;
 public final class GroupClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupClient.class);
-
-    /** Requests of our models that wait for others, and are withdrawn when their future is completed. */
-    private static final Set<String> WAITING =
-            Set.of("lock", "acquirePermit", "acquireTurn", "transact", "awaitBarrier", "join");
 
     private final Group hosted;
     private final ConsortNode.GroupRuntime runtime;
@@ -202,7 +199,7 @@ public final class GroupClient {
                 holds.received(target, arguments, result);
             } else if (!(target instanceof Messenger)) {
                 future.thenAccept(value -> holds.received(target, arguments, value));
-                if (WAITING.contains(method.getName())) {
+                if (method.isAnnotationPresent(Cancellable.class)) {
                     withdrawAtEnd(future);
                 } else if (ClientHolds.mayClaim(arguments)) {
                     // Cancelling does not undo a claim, so it must not hide the result from the holds.
