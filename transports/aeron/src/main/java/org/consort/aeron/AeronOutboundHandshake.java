@@ -20,7 +20,7 @@ final class AeronOutboundHandshake extends SocketOutboundHandshake {
     private final boolean isGreeting;
 
     /**
-     * Creates an attempt that is not started.
+     * Creates a connection attempt, without starting it.
      *
      * @param polled the list to which a link is added, so that the event loop polls it
      */

@@ -33,7 +33,7 @@ final class StaggeredDial implements DialAttempt {
     private int ticks;
 
     /**
-     * Creates an attempt that is not started.
+     * Creates a connection attempt, without starting it.
      *
      * @param dial creates a single attempt, which is not started yet
      */

@@ -45,7 +45,7 @@ public abstract class OutboundHandshake implements DialAttempt {
     private boolean isPadded;
     private boolean done;
 
-    /** Creates an attempt that is not started. */
+    /** Creates a connection attempt, without starting it. */
     protected OutboundHandshake(HandshakeContext<?> context, LinkEventLoop loop, Target target, Outcome outcome) {
         this.context = context;
         this.framing = context.framing();

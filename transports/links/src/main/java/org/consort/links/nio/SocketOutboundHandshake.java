@@ -24,7 +24,7 @@ public abstract class SocketOutboundHandshake extends OutboundHandshake implemen
     private final SelectorEventLoop loop;
     private @Nullable Connection connection;
 
-    /** Creates an attempt that is not started. */
+    /** Creates a connection attempt, without starting it. */
     protected SocketOutboundHandshake(
             HandshakeContext<?> context, SelectorEventLoop loop, Target target, Outcome outcome) {
         super(context, loop, target, outcome);

@@ -2,7 +2,7 @@ package org.consort.links.transport;
 
 import org.consort.links.GroupChannel;
 
-/** What a new channel needs from its transport. A subclass of {@link LinkChannel} only passes it on. */
+/** The transport's resources for a new channel. A subclass of {@link LinkChannel} passes this to its superclass. */
 public final class ChannelContext {
 
     final LinkTransport<?, ?> transport;
