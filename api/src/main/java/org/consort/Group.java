@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consort.spi.GroupSpi;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -131,42 +133,90 @@ public interface Group extends Messenger {
 
     /**
      * What a node knows of its group. It may be out of date, so use it for monitoring, and not to decide who may act.
-     *
-     * @param view the last one that was installed here
-     * @param leader the member that decides the order; empty during an election, and unless this node is
-     *     {@link State#ACTIVE}
-     * @param voters those of a durable group, running or not. Empty for a group in memory, and until this node knows
-     *     them
-     * @param missingVoters the voters that are not in the view, or whose logs are not on disk: they are still being
-     *     written, or the disk is failing. It may be out of date while this node is {@link State#JOINING}
-     * @param versions sorted by module; empty until this node has joined
-     * @param conditions the most urgent one first; empty if all is well
-     * @param hasLastCopy whether the group's state is in memory, and no other node in reach has it
-     * @param rescueFiles backups in this node's data directory with state that the node has given up, and that the
-     *     group may lack. Sorted by name. A file is listed until an operator removes it, also after a restart
-     * @param suspicionTimeout this node's {@code suspicion.timeout.ms}
-     * @param threadSilence how long ago the group's thread last did its periodic work
      */
-    record Status(
-            State state,
-            Optional<View> view,
-            Optional<MemberId> leader,
-            List<VoterId> voters,
-            List<VoterId> missingVoters,
-            List<VersionLevel> versions,
-            List<Condition> conditions,
-            boolean hasLastCopy,
-            List<Path> rescueFiles,
-            Duration suspicionTimeout,
-            Duration threadSilence) {
+    final class Status {
+
+        private final State state;
+        private final Optional<View> view;
+        private final Optional<MemberId> leader;
+        private final List<VoterId> voters;
+        private final List<VoterId> missingVoters;
+        private final List<VersionLevel> versions;
+        private final List<Condition> conditions;
+        private final boolean hasLastCopy;
+        private final List<Path> rescueFiles;
+        private final Duration suspicionTimeout;
+        private final Duration threadSilence;
 
         /** Copies the lists. */
-        public Status {
-            voters = List.copyOf(voters);
-            missingVoters = List.copyOf(missingVoters);
-            versions = List.copyOf(versions);
-            conditions = List.copyOf(conditions);
-            rescueFiles = List.copyOf(rescueFiles);
+        @Provisional
+        public Status(State state, Optional<View> view, Optional<MemberId> leader, List<VoterId> voters, List<VoterId> missingVoters, List<VersionLevel> versions, List<Condition> conditions, boolean hasLastCopy, List<Path> rescueFiles, Duration suspicionTimeout, Duration threadSilence) {
+            this.state = state;
+            this.view = view;
+            this.leader = leader;
+            this.voters = List.copyOf(voters);
+            this.missingVoters = List.copyOf(missingVoters);
+            this.versions = List.copyOf(versions);
+            this.conditions = List.copyOf(conditions);
+            this.hasLastCopy = hasLastCopy;
+            this.rescueFiles = List.copyOf(rescueFiles);
+            this.suspicionTimeout = suspicionTimeout;
+            this.threadSilence = threadSilence;
+        }
+
+        /** The state of this node in the group. */
+        public State state() {
+            return state;
+        }
+
+        /** The last view that was installed at this node. */
+        public Optional<View> view() {
+            return view;
+        }
+
+        /** The member that decides the order; empty during an election, and unless this node is {@link State#ACTIVE}. */
+        public Optional<MemberId> leader() {
+            return leader;
+        }
+
+        /** The voters of a durable group, running or not. Empty for a group in memory, and until this node knows them. */
+        public List<VoterId> voters() {
+            return voters;
+        }
+
+        /** The voters that are not in the view, or whose logs are not on disk: they are still being written, or the disk is failing. The list may be out of date while this node is {@link State#JOINING}. */
+        public List<VoterId> missingVoters() {
+            return missingVoters;
+        }
+
+        /** The version levels, sorted by module; empty until this node has joined. */
+        public List<VersionLevel> versions() {
+            return versions;
+        }
+
+        /** The conditions, the most urgent one first; empty if all is well. */
+        public List<Condition> conditions() {
+            return conditions;
+        }
+
+        /** Whether the group's state is in memory, and no other node in reach has it. */
+        public boolean hasLastCopy() {
+            return hasLastCopy;
+        }
+
+        /** Backups in this node's data directory with state that the node has given up, and that the group may lack. Sorted by name. A file is listed until an operator removes it, also after a restart. */
+        public List<Path> rescueFiles() {
+            return rescueFiles;
+        }
+
+        /** This node's {@code suspicion.timeout.ms}. */
+        public Duration suspicionTimeout() {
+            return suspicionTimeout;
+        }
+
+        /** How long ago the group's thread last did its periodic work. */
+        public Duration threadSilence() {
+            return threadSilence;
         }
 
         /** Returns a copy without a leader, in another state and with other conditions. */
@@ -218,6 +268,21 @@ public interface Group extends Messenger {
                     ? 0
                     : view.map(last -> last.failureTolerance(voters, missingVoters))
                             .orElse(0);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Status that && state == that.state && view.equals(that.view) && leader.equals(that.leader) && voters.equals(that.voters) && missingVoters.equals(that.missingVoters) && versions.equals(that.versions) && conditions.equals(that.conditions) && hasLastCopy == that.hasLastCopy && rescueFiles.equals(that.rescueFiles) && suspicionTimeout.equals(that.suspicionTimeout) && threadSilence.equals(that.threadSilence);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(state, view, leader, voters, missingVoters, versions, conditions, hasLastCopy, rescueFiles, suspicionTimeout, threadSilence);
+        }
+
+        @Override
+        public String toString() {
+            return "Status[state=%s, view=%s, leader=%s, voters=%s, missingVoters=%s, versions=%s, conditions=%s, hasLastCopy=%s, rescueFiles=%s, suspicionTimeout=%s, threadSilence=%s]".formatted(state, view, leader, voters, missingVoters, versions, conditions, hasLastCopy, rescueFiles, suspicionTimeout, threadSilence);
         }
     }
 

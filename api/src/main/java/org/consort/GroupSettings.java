@@ -3,28 +3,55 @@ package org.consort;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a node for one group. Settings that are missing have the defaults in
- * {@code docs/reference/configuration.md}.
- *
- * @param name the group's name
- * @param protocol type of the protocol that a bootstrap node starts with; a joiner adopts the group's
- * @param transport name of the transport that a bootstrap node starts with; a joiner adopts the group's
- * @param seeds addresses where the node looks for the group, in the transport's format; its own address may be among
- *     them. An address on a different transport is prefixed with that transport's name, as in
- *     {@code main@127.0.0.1:7800}
- * @param settings host settings by their own names, and protocol settings as {@code PROTOCOL.name}, for example
- *     {@code ring.resilience}
+ * {@code docs/reference/configuration.md}. Immutable.
  */
-public record GroupSettings(
-        String name, String protocol, String transport, List<String> seeds, Map<String, String> settings) {
+public final class GroupSettings {
+
+    private final String name;
+    private final String protocol;
+    private final String transport;
+    private final List<String> seeds;
+    private final Map<String, String> settings;
 
     /** Copies the collections, removes spaces around the seeds, and checks the name. */
-    public GroupSettings {
+    @Provisional
+    public GroupSettings(String name, String protocol, String transport, List<String> seeds, Map<String, String> settings) {
         Names.check("group name", name);
-        seeds = seeds.stream().map(String::strip).toList();
-        settings = Map.copyOf(settings);
+        this.name = name;
+        this.protocol = protocol;
+        this.transport = transport;
+        this.seeds = seeds.stream().map(String::strip).toList();
+        this.settings = Map.copyOf(settings);
+    }
+
+    /** The group's name. */
+    public String name() {
+        return name;
+    }
+
+    /** Type of the protocol that a bootstrap node starts with; a joiner adopts the group's. */
+    public String protocol() {
+        return protocol;
+    }
+
+    /** Name of the transport that a bootstrap node starts with; a joiner adopts the group's. */
+    public String transport() {
+        return transport;
+    }
+
+    /** Addresses where the node looks for the group, in the transport's format; its own address may be among them. An address on a different transport is prefixed with that transport's name, as in {@code main@127.0.0.1:7800}. */
+    public List<String> seeds() {
+        return seeds;
+    }
+
+    /** Host settings by their own names, and protocol settings as {@code PROTOCOL.name}, for example {@code ring.resilience}. */
+    public Map<String, String> settings() {
+        return settings;
     }
 
     /** Returns the default settings for a group: the ring protocol over the TCP transport. */
@@ -52,5 +79,20 @@ public record GroupSettings(
         Map<String, String> more = new LinkedHashMap<>(settings);
         more.put(key, value);
         return new GroupSettings(name, protocol, transport, seeds, more);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof GroupSettings that && name.equals(that.name) && protocol.equals(that.protocol) && transport.equals(that.transport) && seeds.equals(that.seeds) && settings.equals(that.settings);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(name, protocol, transport, seeds, settings);
+    }
+
+    @Override
+    public String toString() {
+        return "GroupSettings[name=%s, protocol=%s, transport=%s, seeds=%s, settings=%s]".formatted(name, protocol, transport, seeds, settings);
     }
 }

@@ -3,40 +3,63 @@ package org.consort;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a node: its name, its properties, and the settings of each transport.
- *
- * @param name stable name of the node; must be unique among the nodes that connect to each other
- * @param properties properties that this node announces to its groups; see {@link Member#properties}
- * @param transports the settings of each transport by its name, for example {@code tcp → {port=7800}}. If the name is
- *     not a transport type, the setting {@code type} is required, as in {@code fast → {type=tcp, port=7900}}
- * @param shutdownHook whether {@link Node#start} registers a hook that closes the node when the JVM shuts down, as it
- *     does on SIGTERM
- * @param data the directory in which the node keeps its files, in a subdirectory with its name. If empty, the system
- *     property {@code consort.data} applies
+ * The configuration of a node: its name, its properties, and the settings of each transport. Immutable.
  */
-public record NodeSettings(
-        String name,
-        Map<String, String> properties,
-        Map<String, Map<String, String>> transports,
-        boolean shutdownHook,
-        Optional<Path> data) {
+public final class NodeSettings {
+
+    private final String name;
+    private final Map<String, String> properties;
+    private final Map<String, Map<String, String>> transports;
+    private final boolean shutdownHook;
+    private final Optional<Path> data;
+
+    /** Copies the maps and checks the name. */
+    @Provisional
+    public NodeSettings(String name, Map<String, String> properties, Map<String, Map<String, String>> transports, boolean shutdownHook, Optional<Path> data) {
+        Names.check("node name", name);
+        Map<String, Map<String, String>> copy = new TreeMap<>();
+        transports.forEach((named, settings) -> copy.put(named, Map.copyOf(settings)));
+        this.name = name;
+        this.properties = Map.copyOf(properties);
+        this.transports = Map.copyOf(copy);
+        this.shutdownHook = shutdownHook;
+        this.data = data;
+    }
 
     /** Creates settings with a shutdown hook. */
     public NodeSettings(String name, Map<String, String> properties, Map<String, Map<String, String>> transports) {
         this(name, properties, transports, true, Optional.empty());
     }
 
-    /** Copies the maps and checks the name. */
-    public NodeSettings {
-        Names.check("node name", name);
-        properties = Map.copyOf(properties);
-        Map<String, Map<String, String>> copy = new TreeMap<>();
-        transports.forEach((named, settings) -> copy.put(named, Map.copyOf(settings)));
-        transports = Map.copyOf(copy);
+    /** The stable name of the node. It must be unique among the nodes that connect to each other. */
+    public String name() {
+        return name;
+    }
+
+    /** The properties that this node announces to its groups; see {@link Member#properties}. */
+    public Map<String, String> properties() {
+        return properties;
+    }
+
+    /** The settings of each transport by its name, for example {@code tcp → {port=7800}}. If the name is not a transport type, the setting {@code type} is required, as in {@code fast → {type=tcp, port=7900}}. */
+    public Map<String, Map<String, String>> transports() {
+        return transports;
+    }
+
+    /** Whether {@link Node#start} registers a hook that closes the node when the JVM shuts down, as it does on SIGTERM. */
+    public boolean shutdownHook() {
+        return shutdownHook;
+    }
+
+    /** The directory in which the node keeps its files, in a subdirectory with its name. If empty, the system property {@code consort.data} applies. */
+    public Optional<Path> data() {
+        return data;
     }
 
     /** Returns the default settings for a node of this name. */
@@ -71,5 +94,20 @@ public record NodeSettings(
     /** Returns a copy with a data directory, which durable groups require. Nodes with different names can share one. */
     public NodeSettings data(Path directory) {
         return new NodeSettings(name, properties, transports, shutdownHook, Optional.of(directory));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NodeSettings that && name.equals(that.name) && properties.equals(that.properties) && transports.equals(that.transports) && shutdownHook == that.shutdownHook && data.equals(that.data);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(name, properties, transports, shutdownHook, data);
+    }
+
+    @Override
+    public String toString() {
+        return "NodeSettings[name=%s, properties=%s, transports=%s, shutdownHook=%s, data=%s]".formatted(name, properties, transports, shutdownHook, data);
     }
 }

@@ -1,21 +1,60 @@
 package org.consort;
 
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The group runs on the requested stack.
- *
- * @param epoch the new epoch
- * @param lastIndex index of the last entry of the previous epoch
- * @param timeline the {@linkplain View#timeline timeline} of the views from now on; a forced change starts a new one
- * @param missing names of the members and voters that a forced change could not reach, or whose log a faulty protocol
- *     could not read; otherwise empty. Entries after {@code lastIndex} that only they had are no longer in the log,
- *     even if they were acknowledged. Members that return keep those entries, in their logs on disk or in rescue files
  */
-public record StackChangeResult(long epoch, long lastIndex, long timeline, List<String> missing) {
+public final class StackChangeResult {
+
+    private final long epoch;
+    private final long lastIndex;
+    private final long timeline;
+    private final List<String> missing;
 
     /** Copies the list. */
-    public StackChangeResult {
-        missing = List.copyOf(missing);
+    @Provisional
+    public StackChangeResult(long epoch, long lastIndex, long timeline, List<String> missing) {
+        this.epoch = epoch;
+        this.lastIndex = lastIndex;
+        this.timeline = timeline;
+        this.missing = List.copyOf(missing);
+    }
+
+    /** The new epoch. */
+    public long epoch() {
+        return epoch;
+    }
+
+    /** Index of the last entry of the previous epoch. */
+    public long lastIndex() {
+        return lastIndex;
+    }
+
+    /** The {@linkplain View#timeline timeline} of the views from now on; a forced change starts a new one. */
+    public long timeline() {
+        return timeline;
+    }
+
+    /** Names of the members and voters that a forced change could not reach, or whose log a faulty protocol could not read; otherwise empty. Entries after {@code lastIndex} that only they had are no longer in the log, even if they were acknowledged. Members that return keep those entries, in their logs on disk or in rescue files. */
+    public List<String> missing() {
+        return missing;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof StackChangeResult that && epoch == that.epoch && lastIndex == that.lastIndex && timeline == that.timeline && missing.equals(that.missing);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(epoch, lastIndex, timeline, missing);
+    }
+
+    @Override
+    public String toString() {
+        return "StackChangeResult[epoch=%s, lastIndex=%s, timeline=%s, missing=%s]".formatted(epoch, lastIndex, timeline, missing);
     }
 }

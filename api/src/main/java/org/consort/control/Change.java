@@ -4,21 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Objects;
+import org.consort.Provisional;
 import org.consort.internal.Utf8;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change to submit to the group.
- *
- * @param type the change type, which must be registered at the submitting member
- * @param argument the input of the handlers, at most {@link #ARGUMENT_LIMIT} bytes
- * @param target the members that execute it; ignored for inline types, which every member executes
- * @param rule the condition under which it commits
- * @param timeout the maximum time until the decision, from 1 ms to 24 h
- * @param ejectOnMismatch whether to eject members whose result differs from the majority's; applies only to
- *     deterministic types
  */
-public record Change(
-        String type, ByteBuffer argument, Target target, CommitRule rule, Duration timeout, boolean ejectOnMismatch) {
+public final class Change {
 
     /** The longest argument, in bytes. */
     public static final int ARGUMENT_LIMIT = 1 << 20;
@@ -26,12 +20,20 @@ public record Change(
     /** The maximum timeout. */
     public static final Duration MAX_TIMEOUT = Duration.ofHours(24);
 
+    private final String type;
+    private final ByteBuffer argument;
+    private final Target target;
+    private final CommitRule rule;
+    private final Duration timeout;
+    private final boolean ejectOnMismatch;
+
     /**
      * Checks the limits.
      *
      * @throws IllegalArgumentException if a limit is exceeded; the message says which
      */
-    public Change {
+    @Provisional
+    public Change(String type, ByteBuffer argument, Target target, CommitRule rule, Duration timeout, boolean ejectOnMismatch) {
         TypeName.check("change type", type);
         requireNonNull(target, "target");
         requireNonNull(rule, "rule");
@@ -43,6 +45,42 @@ public record Change(
             throw new IllegalArgumentException(
                     "change of type '" + type + "': invalid time limit " + timeout + "; use 1 ms to " + MAX_TIMEOUT);
         }
+        this.type = type;
+        this.argument = argument;
+        this.target = target;
+        this.rule = rule;
+        this.timeout = timeout;
+        this.ejectOnMismatch = ejectOnMismatch;
+    }
+
+    /** The change type, which must be registered at the submitting member. */
+    public String type() {
+        return type;
+    }
+
+    /** The input of the handlers, at most {@link #ARGUMENT_LIMIT} bytes. */
+    public ByteBuffer argument() {
+        return argument;
+    }
+
+    /** The members that execute the change; ignored for inline types, which every member executes. */
+    public Target target() {
+        return target;
+    }
+
+    /** The condition under which the change commits. */
+    public CommitRule rule() {
+        return rule;
+    }
+
+    /** The maximum time until the decision, from 1 ms to 24 h. */
+    public Duration timeout() {
+        return timeout;
+    }
+
+    /** Whether to eject members whose result differs from the majority's; applies only to deterministic types. */
+    public boolean ejectOnMismatch() {
+        return ejectOnMismatch;
     }
 
     /** Returns a change that all members execute. It commits if all of them succeed within 30 seconds. */
@@ -73,5 +111,20 @@ public record Change(
     /** Returns a copy that ejects members whose result differs from the majority's. */
     public Change ejectingOnMismatch() {
         return new Change(type, argument, target, rule, timeout, true);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Change that && type.equals(that.type) && argument.equals(that.argument) && target.equals(that.target) && rule.equals(that.rule) && timeout.equals(that.timeout) && ejectOnMismatch == that.ejectOnMismatch;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(type, argument, target, rule, timeout, ejectOnMismatch);
+    }
+
+    @Override
+    public String toString() {
+        return "Change[type=%s, argument=%s, target=%s, rule=%s, timeout=%s, ejectOnMismatch=%s]".formatted(type, argument, target, rule, timeout, ejectOnMismatch);
     }
 }

@@ -3,26 +3,62 @@ package org.consort.control;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.consort.MemberId;
+import org.consort.Provisional;
 import org.consort.Receipt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change as its handler sees it.
- *
- * @param type the change type
- * @param argument the submitter's argument; read-only, each call returns a new view
- * @param receipt position of the change in the log; unique, so a handler can use it as the key for what it prepared
- * @param origin the member that submitted it
  */
-public record ChangeExecution(String type, ByteBuffer argument, Receipt receipt, MemberId origin) {
+public final class ChangeExecution {
+
+    private final String type;
+    private final ByteBuffer argument;
+    private final Receipt receipt;
+    private final MemberId origin;
 
     /** Takes a view of the argument. */
-    public ChangeExecution {
+    @Provisional
+    public ChangeExecution(String type, ByteBuffer argument, Receipt receipt, MemberId origin) {
         Objects.requireNonNull(receipt);
-        argument = argument.asReadOnlyBuffer();
+        this.type = type;
+        this.argument = argument.asReadOnlyBuffer();
+        this.receipt = receipt;
+        this.origin = origin;
+    }
+
+    /** The change type. */
+    public String type() {
+        return type;
+    }
+
+    /** The submitter's argument; read-only, each call returns a new view. */
+    public ByteBuffer argument() {
+        return argument.duplicate();
+    }
+
+    /** Position of the change in the log; unique, so a handler can use it as the key for what it prepared. */
+    public Receipt receipt() {
+        return receipt;
+    }
+
+    /** The member that submitted the change. */
+    public MemberId origin() {
+        return origin;
     }
 
     @Override
-    public ByteBuffer argument() {
-        return argument.duplicate();
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ChangeExecution that && type.equals(that.type) && argument.equals(that.argument) && receipt.equals(that.receipt) && origin.equals(that.origin);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(type, argument, receipt, origin);
+    }
+
+    @Override
+    public String toString() {
+        return "ChangeExecution[type=%s, argument=%s, receipt=%s, origin=%s]".formatted(type, argument, receipt, origin);
     }
 }

@@ -1,30 +1,69 @@
 package org.consort.database;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.consort.Provisional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a committed transaction.
- *
- * @param revision the revision of all its writes
- * @param rows one element for each {@code get}, {@code add} and {@code claim} step that ran, in order
- * @param branches for each {@code branch} step that ran, whether its conditions held; a branch comes before those that
- *     it contains
- * @param ranges one element for each {@code scan} and each deletion of a range that ran, in order
- * @param databaseRevision the {@linkplain Database#revision revision of the database} after the transaction; less than
- *     {@code revision} if the transaction changed no row
  */
-public record CommitResult(
-        long revision,
-        List<Optional<Row>> rows,
-        List<Boolean> branches,
-        List<RangeResult> ranges,
-        long databaseRevision) {
+public final class CommitResult {
+
+    private final long revision;
+    private final List<Optional<Row>> rows;
+    private final List<Boolean> branches;
+    private final List<RangeResult> ranges;
+    private final long databaseRevision;
 
     /** Copies the lists. */
-    public CommitResult {
-        rows = List.copyOf(rows);
-        branches = List.copyOf(branches);
-        ranges = List.copyOf(ranges);
+    @Provisional
+    public CommitResult(long revision, List<Optional<Row>> rows, List<Boolean> branches, List<RangeResult> ranges, long databaseRevision) {
+        this.revision = revision;
+        this.rows = List.copyOf(rows);
+        this.branches = List.copyOf(branches);
+        this.ranges = List.copyOf(ranges);
+        this.databaseRevision = databaseRevision;
+    }
+
+    /** The revision of all the transaction's writes. */
+    public long revision() {
+        return revision;
+    }
+
+    /** One element for each {@code get}, {@code add} and {@code claim} step that ran, in order. */
+    public List<Optional<Row>> rows() {
+        return rows;
+    }
+
+    /** For each {@code branch} step that ran, whether its conditions held; a branch comes before those that it contains. */
+    public List<Boolean> branches() {
+        return branches;
+    }
+
+    /** One element for each {@code scan} and each deletion of a range that ran, in order. */
+    public List<RangeResult> ranges() {
+        return ranges;
+    }
+
+    /** The {@linkplain Database#revision revision of the database} after the transaction; less than {@code revision} if the transaction changed no row. */
+    public long databaseRevision() {
+        return databaseRevision;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof CommitResult that && revision == that.revision && rows.equals(that.rows) && branches.equals(that.branches) && ranges.equals(that.ranges) && databaseRevision == that.databaseRevision;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(revision, rows, branches, ranges, databaseRevision);
+    }
+
+    @Override
+    public String toString() {
+        return "CommitResult[revision=%s, rows=%s, branches=%s, ranges=%s, databaseRevision=%s]".formatted(revision, rows, branches, ranges, databaseRevision);
     }
 }

@@ -3,22 +3,18 @@ package org.consort.database;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.consort.Provisional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request for one or more locks, which are granted all at once or not at all. Immutable.
  *
  * <p>Conflicting requests are granted in log order. A request can be part of a deadlock only if its owner already holds
  * other locks; see {@link #sameOwnerAs}.
- *
- * @param scopes what to lock; 1 to {@value #MAX_SCOPES} scopes
- * @param lease the maximum time for which the lock is held, unless it is renewed. If empty, the lock is held until it
- *     is released or the member leaves
- * @param timeout the maximum time to wait for the lock. Zero means not to wait, and empty means to wait indefinitely
- * @param heldLock a lock that the same owner already holds; empty for a new owner
  */
-public record LockRequest(
-        List<Scope> scopes, Optional<Duration> lease, Optional<Duration> timeout, Optional<LockHandle> heldLock) {
+public final class LockRequest {
 
     /** Maximum number of scopes of a request. */
     public static final int MAX_SCOPES = 256;
@@ -36,12 +32,18 @@ public record LockRequest(
      */
     public record Scope(String table, KeyRange range, boolean exclusive) {}
 
+    private final List<Scope> scopes;
+    private final Optional<Duration> lease;
+    private final Optional<Duration> timeout;
+    private final Optional<LockHandle> heldLock;
+
     /**
      * Checks the bounds.
      *
      * @throws IllegalArgumentException if there is no scope, or too many, or a time is out of range
      */
-    public LockRequest {
+    @Provisional
+    public LockRequest(List<Scope> scopes, Optional<Duration> lease, Optional<Duration> timeout, Optional<LockHandle> heldLock) {
         scopes = List.copyOf(scopes);
         if (scopes.isEmpty() || scopes.size() > MAX_SCOPES) {
             throw new IllegalArgumentException("a lock request must have 1 to " + MAX_SCOPES + " scopes, not "
@@ -49,10 +51,34 @@ public record LockRequest(
         }
         lease.ifPresent(time -> check("lease", time, Duration.ofMillis(1)));
         timeout.ifPresent(time -> check("timeout", time, Duration.ZERO));
+        this.scopes = scopes;
+        this.lease = lease;
+        this.timeout = timeout;
+        this.heldLock = heldLock;
     }
 
     private LockRequest(Scope scope) {
         this(List.of(scope), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** What to lock; 1 to {@value #MAX_SCOPES} scopes. */
+    public List<Scope> scopes() {
+        return scopes;
+    }
+
+    /** The maximum time for which the lock is held, unless it is renewed. If empty, the lock is held until it is released or the member leaves. */
+    public Optional<Duration> lease() {
+        return lease;
+    }
+
+    /** The maximum time to wait for the lock. Zero means not to wait, and empty means to wait indefinitely. */
+    public Optional<Duration> timeout() {
+        return timeout;
+    }
+
+    /** A lock that the same owner already holds; empty for a new owner. */
+    public Optional<LockHandle> heldLock() {
+        return heldLock;
     }
 
     /** An exclusive lock on a key. */
@@ -102,5 +128,20 @@ public record LockRequest(
             throw new IllegalArgumentException(
                     "invalid " + what + " " + time + ": use " + least + " to " + MAX_DURATION.toDays() + " days");
         }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof LockRequest that && scopes.equals(that.scopes) && lease.equals(that.lease) && timeout.equals(that.timeout) && heldLock.equals(that.heldLock);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(scopes, lease, timeout, heldLock);
+    }
+
+    @Override
+    public String toString() {
+        return "LockRequest[scopes=%s, lease=%s, timeout=%s, heldLock=%s]".formatted(scopes, lease, timeout, heldLock);
     }
 }

@@ -8,18 +8,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.consort.Provisional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction whose reads and writes are known before it begins. It is one log entry, and every member executes it
  * completely or not at all. Its steps run in order, and each sees what the previous steps have written. If the
  * condition of an {@code if} step does not hold, the whole transaction is refused. A {@linkplain Builder#branch branch}
  * selects other steps instead. Immutable.
- *
- * @param steps the steps, 1 to {@value #MAX_STEPS}
- * @param lock the lock under which it writes; without one, it can write only keys that are not locked
- * @param unlocks whether the transaction also releases the lock, if it is executed
  */
-public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock, boolean unlocks) {
+public final class Transaction {
 
     /** Maximum number of steps, including those in branches, and their conditions. */
     public static final int MAX_STEPS = 4096;
@@ -42,12 +39,17 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
     /** Maximum size of all keys and values, in bytes. */
     public static final int MAX_BYTES = 4 << 20;
 
+    private final List<TransactionStep> steps;
+    private final Optional<LockHandle> lock;
+    private final boolean unlocks;
+
     /**
      * Checks the bounds.
      *
      * @throws IllegalArgumentException if there is no step, or too many, or too many bytes
      */
-    public Transaction {
+    @Provisional
+    public Transaction(List<TransactionStep> steps, Optional<LockHandle> lock, boolean unlocks) {
         steps = List.copyOf(steps);
         Size size = new Size();
         size.add(steps, 0);
@@ -62,6 +64,24 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             throw new IllegalArgumentException("a transaction of " + size.bytes + " bytes exceeds the limit of "
                     + MAX_BYTES + ": split it into several transactions under one lock");
         }
+        this.steps = steps;
+        this.lock = lock;
+        this.unlocks = unlocks;
+    }
+
+    /** The steps, 1 to {@value #MAX_STEPS}. */
+    public List<TransactionStep> steps() {
+        return steps;
+    }
+
+    /** The lock under which the transaction writes; without one, it can write only keys that are not locked. */
+    public Optional<LockHandle> lock() {
+        return lock;
+    }
+
+    /** Whether the transaction also releases the lock, if it is executed. */
+    public boolean unlocks() {
+        return unlocks;
     }
 
     /** Starts a transaction. */
@@ -375,5 +395,20 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             }
             return revision;
         }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Transaction that && steps.equals(that.steps) && lock.equals(that.lock) && unlocks == that.unlocks;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(steps, lock, unlocks);
+    }
+
+    @Override
+    public String toString() {
+        return "Transaction[steps=%s, lock=%s, unlocks=%s]".formatted(steps, lock, unlocks);
     }
 }
