@@ -7,8 +7,6 @@ module org.consort.api {
     exports org.consort.database;
     exports org.consort.equilibrium;
     exports org.consort.feature;
-    exports org.consort.internal;
-    exports org.consort.internal.osgi;
     exports org.consort.memory;
     exports org.consort.scheduler;
     exports org.consort.service;
@@ -20,6 +18,26 @@ module org.consort.api {
     exports org.consort.spi.replication;
     exports org.consort.spi.service;
     exports org.consort.spi.transport;
+
+    // Only for Consort's own modules. The Spring Boot starter is an automatic module.
+    exports org.consort.internal to
+            consort.spring.boot.starter,
+            org.consort.control,
+            org.consort.database,
+            org.consort.equilibrium,
+            org.consort.etcd,
+            org.consort.host,
+            org.consort.junit,
+            org.consort.memory,
+            org.consort.models,
+            org.consort.objects,
+            org.consort.tcp,
+            org.consort.testkit;
+    exports org.consort.internal.osgi to
+            org.consort.etcd,
+            org.consort.links,
+            org.consort.objects,
+            org.consort.services;
 
     uses org.consort.spi.NodeFactory;
 }

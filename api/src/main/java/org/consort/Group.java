@@ -220,6 +220,7 @@ public interface Group extends Messenger {
         }
 
         /** Returns a copy without a leader, in another state and with other conditions. */
+        @Provisional
         public Status withState(State other, List<Condition> why) {
             return new Status(
                     other,

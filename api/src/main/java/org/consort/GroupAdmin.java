@@ -95,5 +95,6 @@ public interface GroupAdmin {
     CompletableFuture<List<VersionLevel>> raiseVersionLevels();
 
     /** This node's security level, and the level and secret that each of its links uses now. Does not block. */
+    @Provisional
     SecurityStatus security();
 }

@@ -33,6 +33,7 @@ public final class NodeSettings {
     }
 
     /** Creates settings with a shutdown hook. */
+    @Provisional
     public NodeSettings(String name, Map<String, String> properties, Map<String, Map<String, String>> transports) {
         this(name, properties, transports, true, Optional.empty());
     }

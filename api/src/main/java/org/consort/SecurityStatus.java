@@ -13,6 +13,7 @@ import java.util.List;
  * @param secrets the names of the secrets that this node accepts. It dials with the first secret
  * @param links the links that are up, sorted by peer
  */
+@Provisional
 public record SecurityStatus(
         SecurityLevel level, SecurityLevel minimum, boolean isProtected, List<String> secrets, List<Link> links) {
 

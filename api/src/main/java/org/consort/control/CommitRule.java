@@ -1,5 +1,7 @@
 package org.consort.control;
 
+import org.consort.Provisional;
+
 /**
  * The condition under which a change commits. A target does not count as successful if it failed, if its result
  * diverged, or if it left the view before answering. The decision is made as soon as no further answer can change it.
@@ -8,9 +10,11 @@ package org.consort.control;
 public sealed interface CommitRule {
 
     /** Commits if all targets succeed. A change without any target doesn't commit. */
+    @Provisional
     record All() implements CommitRule {}
 
     /** Commits if more than half of the targets succeed. */
+    @Provisional
     record Majority() implements CommitRule {}
 
     /**
@@ -18,6 +22,7 @@ public sealed interface CommitRule {
      *
      * @param count at least 1
      */
+    @Provisional
     record AtLeast(int count) implements CommitRule {
         /**
          * Checks the count.
@@ -36,6 +41,7 @@ public sealed interface CommitRule {
      *
      * @param name the name given to {@link Control#register(String, DecisionFunction)}
      */
+    @Provisional
     record Named(String name) implements CommitRule {
         /** Checks the name. */
         public Named {

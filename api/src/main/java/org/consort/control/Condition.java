@@ -3,6 +3,7 @@ package org.consort.control;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.consort.Member;
+import org.consort.Provisional;
 
 /**
  * A condition on a member's properties. {@code toString} returns its text form, which {@link #parse} reads.
@@ -26,6 +27,7 @@ public sealed interface Condition {
     int DEPTH_LIMIT = 32;
 
     /** The member has a property of this name. */
+    @Provisional
     record Has(String key) implements Condition {
         @Override
         public boolean matches(Member member) {
@@ -39,6 +41,7 @@ public sealed interface Condition {
     }
 
     /** The member's property of this name has this value. */
+    @Provisional
     record Equal(String key, String value) implements Condition {
         @Override
         public boolean matches(Member member) {
@@ -54,6 +57,7 @@ public sealed interface Condition {
     }
 
     /** All parts hold. */
+    @Provisional
     record And(List<Condition> parts) implements Condition {
         /** Copies the list. */
         public And {
@@ -72,6 +76,7 @@ public sealed interface Condition {
     }
 
     /** At least one part holds. */
+    @Provisional
     record Or(List<Condition> parts) implements Condition {
         /** Copies the list. */
         public Or {
@@ -90,6 +95,7 @@ public sealed interface Condition {
     }
 
     /** The part doesn't hold. */
+    @Provisional
     record Not(Condition part) implements Condition {
         @Override
         public boolean matches(Member member) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.NotExecutedException;
 import org.consort.OutcomeUnknownException;
+import org.consort.Provisional;
 import org.consort.Registration;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -68,6 +69,7 @@ public interface Control {
      * Compares the histories of all members at one log position, without blocking other changes. The decision has each
      * member's head as its result; a member whose head differs has {@link Result.Kind#DIVERGED}.
      */
+    @Provisional
     CompletableFuture<Decision> compareHeads();
 
     /**
@@ -75,6 +77,7 @@ public interface Control {
      * node that rejoins shows the last history that it knew, until it has adopted the group's state. It is empty before
      * the node has joined.
      */
+    @Provisional
     History history();
 
     /** The model's statistics, sorted by name. */

@@ -3,6 +3,7 @@ package org.consort.control;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.consort.Provisional;
 
 /**
  * A snapshot of the group's linear history of changes, as one member knows it.
@@ -10,6 +11,7 @@ import java.util.Optional;
  * @param head the count and hash of all decided changes, including those whose records were discarded
  * @param records the most recent records, oldest first, without gaps up to the head
  */
+@Provisional
 public record History(HistoryHead head, List<HistoryRecord> records) {
 
     /** How two histories relate to each other. */

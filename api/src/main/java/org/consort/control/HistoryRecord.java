@@ -1,6 +1,7 @@
 package org.consort.control;
 
 import org.consort.MemberId;
+import org.consort.Provisional;
 import org.consort.Receipt;
 
 /**
@@ -14,6 +15,7 @@ import org.consort.Receipt;
  * @param status whether it was committed
  * @param hash SHA-256 over the previous hash, the change, its results and its decision, in hexadecimal digits
  */
+@Provisional
 public record HistoryRecord(
         long number,
         Receipt receipt,

@@ -3,6 +3,7 @@ package org.consort.control;
 import java.util.Arrays;
 import java.util.Set;
 import org.consort.Member;
+import org.consort.Provisional;
 
 /**
  * The members that execute a change. They are selected from the view in which the change is ordered, so all members
@@ -14,6 +15,7 @@ public sealed interface Target {
     int NAME_COUNT_LIMIT = 256;
 
     /** Every member. */
+    @Provisional
     record All() implements Target {
         @Override
         public boolean selects(Member member) {
@@ -26,6 +28,7 @@ public sealed interface Target {
      *
      * @param names stable names of nodes, 1 to {@link #NAME_COUNT_LIMIT}
      */
+    @Provisional
     record Named(Set<String> names) implements Target {
         /**
          * Copies the set and checks the names.
@@ -52,6 +55,7 @@ public sealed interface Target {
      *
      * @param condition the condition
      */
+    @Provisional
     record Where(Condition condition) implements Target {
         @Override
         public boolean selects(Member member) {

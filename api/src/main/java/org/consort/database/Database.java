@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.ConsortException;
 import org.consort.NotExecutedException;
+import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.RejectedException;
 import org.osgi.annotation.versioning.ProviderType;
@@ -174,9 +175,11 @@ public interface Database {
      * The locks that are held or waited for, as this member knows them, the oldest request first. The group's thread
      * builds the list, so use {@link #lockInfo} if you need only one lock.
      */
+    @Provisional
     CompletableFuture<List<LockInfo>> locks();
 
     /** The element of {@link #locks} with this {@linkplain LockInfo#lock ID}; empty if there is none. */
+    @Provisional
     CompletableFuture<Optional<LockInfo>> lockInfo(long lock);
 
     // Leases

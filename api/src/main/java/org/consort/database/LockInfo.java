@@ -3,6 +3,7 @@ package org.consort.database;
 import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
+import org.consort.Provisional;
 import org.consort.Receipt;
 
 /**
@@ -15,6 +16,7 @@ import org.consort.Receipt;
  * @param scopes what it locks
  * @param waitsFor the locks that block it
  */
+@Provisional
 public record LockInfo(
         long lock,
         long owner,

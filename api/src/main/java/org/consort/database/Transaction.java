@@ -70,6 +70,7 @@ public final class Transaction {
     }
 
     /** The steps, 1 to {@value #MAX_STEPS}. */
+    @Provisional
     public List<TransactionStep> steps() {
         return steps;
     }

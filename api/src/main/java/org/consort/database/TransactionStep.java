@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.consort.Provisional;
 
 /** One step of a {@link Transaction}. Use {@link Transaction#builder} to create and validate steps. */
+@Provisional
 public sealed interface TransactionStep {
 
     /** A step that reads or writes one table. */

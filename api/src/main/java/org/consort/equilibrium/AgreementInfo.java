@@ -1,6 +1,7 @@
 package org.consort.equilibrium;
 
 import java.util.Optional;
+import org.consort.Provisional;
 
 /**
  * One agreement of the group.
@@ -12,6 +13,7 @@ import java.util.Optional;
  * @param frozen the value that was frozen last; empty if there is none
  * @param detail why this member's value does not move, as a message for operators; empty if it does
  */
+@Provisional
 public record AgreementInfo(
         String name,
         long index,

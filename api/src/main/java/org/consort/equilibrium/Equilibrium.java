@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.ConsortException;
 import org.consort.NotExecutedException;
+import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.RejectedException;
 import org.osgi.annotation.versioning.ProviderType;
@@ -48,6 +49,7 @@ public interface Equilibrium {
     CompletableFuture<Long> drop(String name);
 
     /** The agreements of the group, by name. Empty before the node has joined. */
+    @Provisional
     Map<String, AgreementInfo> agreements();
 
     /**

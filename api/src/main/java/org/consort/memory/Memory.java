@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.ConsortException;
 import org.consort.NotExecutedException;
+import org.consort.Provisional;
 import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.RejectedException;
@@ -81,6 +82,7 @@ public interface Memory {
     CompletableFuture<Long> drop(String region);
 
     /** The regions at this member, by name. Empty before the node has joined. */
+    @Provisional
     Map<String, RegionInfo> regions();
 
     /**

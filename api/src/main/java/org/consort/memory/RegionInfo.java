@@ -1,5 +1,7 @@
 package org.consort.memory;
 
+import org.consort.Provisional;
+
 /**
  * Information about a region at this member.
  *
@@ -8,6 +10,7 @@ package org.consort.memory;
  * @param sizeBytes its size
  * @param allocatedBytes the memory allocated for it at this member; none is allocated for parts that were never written
  */
+@Provisional
 public record RegionInfo(String name, long index, long sizeBytes, long allocatedBytes) {
 
     /** The largest size: 64 GiB. */

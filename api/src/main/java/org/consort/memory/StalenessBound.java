@@ -1,6 +1,7 @@
 package org.consort.memory;
 
 import java.time.Duration;
+import org.consort.Provisional;
 import org.consort.Receipt;
 
 /**
@@ -13,6 +14,7 @@ public sealed interface StalenessBound {
     Duration MAX_AGE = Duration.ofDays(1);
 
     /** Requires the replica to contain an entry, for example one whose receipt came from another member. */
+    @Provisional
     record Seen(Receipt receipt) implements StalenessBound {}
 
     /**
@@ -21,6 +23,7 @@ public sealed interface StalenessBound {
      *
      * @param age the maximum age; not negative
      */
+    @Provisional
     record Age(Duration age) implements StalenessBound {
         /**
          * Checks the bounds.
@@ -40,6 +43,7 @@ public sealed interface StalenessBound {
      *
      * @param entries the number of log entries, including those of other models
      */
+    @Provisional
     record Behind(long entries) implements StalenessBound {
         /**
          * Checks the bound.

@@ -7,8 +7,10 @@
 @Export
 @Version("0.1.0")
 @NullMarked
+@Provisional
 package org.consort.scheduler;
 
+import org.consort.Provisional;
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

@@ -2,6 +2,7 @@ package org.consort.service;
 
 import java.util.Map;
 import java.util.Optional;
+import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
@@ -40,6 +41,7 @@ public final class ServiceBuilder<T> {
      * Sets the encoding of arguments and results, instead of {@link Services#encoding}. All replicas and callers of the
      * service must use the same encoding.
      */
+    @Provisional
     public ServiceBuilder<T> encodedBy(ValueEncoding with) {
         encoding = Optional.of(with);
         return this;
@@ -113,6 +115,7 @@ public final class ServiceBuilder<T> {
      * Installs a replication algorithm at this node, and registers the object with it. The algorithm stays installed
      * after the registration is closed.
      */
+    @Provisional
     public Registration using(ReplicationAlgorithm algorithm) {
         services.install(algorithm);
         return using(algorithm.name());

@@ -3,6 +3,7 @@ package org.consort.service;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.consort.Provisional;
 import org.consort.spi.replication.ValueEncoding;
 
 /**
@@ -17,6 +18,7 @@ import org.consort.spi.replication.ValueEncoding;
  * @param properties the replica's properties; see {@link ServiceBuilder#properties}
  * @param release the name of the object's release; empty for the default. See {@link ServiceBuilder#release}
  */
+@Provisional
 public record ServiceSpec<T>(
         Class<T> type,
         String name,

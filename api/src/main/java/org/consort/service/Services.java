@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consort.NotExecutedException;
 import org.consort.OutcomeUnknownException;
+import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
@@ -61,18 +62,21 @@ public interface Services {
      * @throws IllegalStateException if another object with the same name is registered at this node, or this object is
      *     registered with settings that differ in more than its {@linkplain ServiceSpec#properties properties}
      */
+    @Provisional
     Registration register(ServiceSpec<?> spec);
 
     /**
      * Installs a replication algorithm at this node, replacing any algorithm of the same name. All members of a group
      * must have the algorithms of its services.
      */
+    @Provisional
     Registration install(ReplicationAlgorithm algorithm);
 
     /**
      * Installs an encoding at this node, for callers of services that use it. It replaces any encoding of the same
      * name.
      */
+    @Provisional
     Registration install(ValueEncoding encoding);
 
     /**
@@ -159,6 +163,7 @@ public interface Services {
     Map<String, ServiceInfo> list();
 
     /** The default encoding of arguments and results. */
+    @Provisional
     ValueEncoding encoding();
 
     /** The model's statistics, sorted by name. */

@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.consort.Provisional;
 
 /**
  * The one way in which Consort waits for a future. It runs no other code on the waiting thread.
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeoutException;
  * the same. All methods throw {@link IllegalStateException} if the future is a {@link CallbackFuture} for which this
  * thread must not wait.
  */
+@Provisional
 public final class Blocking {
 
     private Blocking() {}

@@ -1,9 +1,12 @@
 package org.consort.spi;
 
+import org.consort.Provisional;
+
 /**
  * The parts into which a node divides its heap. All groups of the node share each part, and together the parts are
  * smaller than the heap. See {@code docs/operations/memory-budget.md}.
  */
+@Provisional
 public enum MemoryShare {
     /** The replicated state: rows, regions, jars and the checkpoints of services. */
     STATE(24),

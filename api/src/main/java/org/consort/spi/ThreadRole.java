@@ -1,10 +1,12 @@
 package org.consort.spi;
 
+import org.consort.Provisional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Marks the threads that Consort needs to complete futures, so that a {@link CallbackFuture} can refuse to block them.
  */
+@Provisional
 public enum ThreadRole {
     /** Runs a callback of a group. */
     CALLBACK,

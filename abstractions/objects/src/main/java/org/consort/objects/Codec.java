@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import org.consort.Group;
+import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.spi.replication.ValueEncoding;
 
@@ -60,6 +61,7 @@ public interface Codec<T> {
      * registration is closed, and never to keys. It replaces an earlier one. The Spring Boot starter registers the
      * application's Jackson mapper.
      */
+    @Provisional
     static Registration registerFallback(Group group, ValueEncoding encoding) {
         return BuiltInCodec.registerFallback(group, encoding);
     }

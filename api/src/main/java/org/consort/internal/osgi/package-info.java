@@ -2,8 +2,10 @@
  * What Consort's own OSGi components share. It is not part of the API or the SPI, and a plain JVM never loads it.
  *
  * <p>Read {@link org.consort.internal.osgi.ManagedConfiguration} first.
+ *
+ * <p>The export is qualified: only a bundle that imports it with the attribute {@code consort=internal} is wired to it.
  */
-@Export
+@Export(attribute = {"consort=internal", "mandatory:=consort"})
 @Version("0.1.0")
 @NullMarked
 package org.consort.internal.osgi;

@@ -3,12 +3,16 @@
  * {@link org.consort.memory.Memory}. Applications do not use this package.
  *
  * <p>Start with {@link org.consort.spi.memory.MemoryBackend}.
+ *
+ * <p>This package is {@linkplain org.consort.Provisional provisional}.
  */
 @Export
 @Version("0.1.0")
 @NullMarked
+@Provisional
 package org.consort.spi.memory;
 
+import org.consort.Provisional;
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

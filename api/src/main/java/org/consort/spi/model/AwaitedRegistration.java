@@ -1,6 +1,7 @@
 package org.consort.spi.model;
 
 import java.util.concurrent.CompletableFuture;
+import org.consort.Provisional;
 import org.consort.Registration;
 
 /**
@@ -8,6 +9,7 @@ import org.consort.Registration;
  * {@code close} on to it, not only the first, so that a second caller waits too. Once it has ended, it no longer refers
  * to the model's classes. Thread-safe.
  */
+@Provisional
 public final class AwaitedRegistration implements Registration {
 
     private volatile Registration target;

@@ -1,6 +1,7 @@
 package org.consort.spi.protocol;
 
 import org.consort.MemberId;
+import org.consort.Provisional;
 import org.consort.spi.Frame;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -8,6 +9,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * The context of a {@link DurableProtocol}, with its disk. Implemented by the host. Calls are on the group's thread.
  */
 @ProviderType
+@Provisional
 public interface DurableContext extends ProtocolContext {
 
     /**

@@ -3,6 +3,7 @@ package org.consort.spi.protocol;
 import java.util.List;
 import java.util.Optional;
 import org.consort.Member;
+import org.consort.Provisional;
 import org.consort.VoterId;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
@@ -17,6 +18,7 @@ import org.consort.spi.Slab;
  * the records from which {@link #resume} delivers all entries of that epoch. A restart reads those records with an
  * instance that has the settings of that epoch, so a factory must accept all settings that its earlier versions did.
  */
+@Provisional
 public interface DurableProtocol extends Protocol {
 
     /**

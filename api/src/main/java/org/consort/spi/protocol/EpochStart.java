@@ -60,6 +60,7 @@ public final class EpochStart {
     }
 
     /** The voters as they were last {@linkplain DurableContext#voters reported} in the previous epoch. */
+    @Provisional
     public VoterSet voters() {
         return voters;
     }

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import org.consort.MemberId;
+import org.consort.Provisional;
 import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
@@ -15,6 +16,7 @@ import org.consort.spi.transport.Channel;
  * that others can recover missing blocks, but delivers nothing. A helper for authors of protocols; its use is optional.
  * A method of an optional interface throws {@link IllegalStateException} if the wrapped context lacks that interface.
  */
+@Provisional
 public final class GatedContext implements VotingContext, BypassContext, EngineContext {
 
     private final ProtocolContext context;

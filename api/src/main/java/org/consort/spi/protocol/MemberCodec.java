@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Provisional;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.MalformedException;
@@ -14,6 +15,7 @@ import org.consort.spi.MalformedException;
  * Addresses and properties are {@code count 4 | { name | value }}. A text is its length, 4 bytes, and its bytes in
  * UTF-8.
  */
+@Provisional
 public final class MemberCodec {
 
     /** Minimum size of a member, in bytes. */

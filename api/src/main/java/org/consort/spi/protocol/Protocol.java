@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Provisional;
 import org.consort.View;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
@@ -98,6 +99,7 @@ public interface Protocol {
      * the current view or in one that is not committed yet. The host knows this when a joiner gives up, for example
      * because the member that sent it the group's state has died. The call follows {@link #crashed}.
      */
+    @Provisional
     default void neverEntered(MemberId peer, long nowNanos) {}
 
     /**
@@ -154,6 +156,7 @@ public interface Protocol {
      * before a member ends to rejoin, even after an exception. A protocol that does not support this loses everything
      * that is not delivered here.
      */
+    @Provisional
     default UndeliveredTail salvage() {
         return UndeliveredTail.NONE;
     }

@@ -1,6 +1,7 @@
 package org.consort.spi.protocol;
 
 import org.consort.MemberId;
+import org.consort.Provisional;
 import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
@@ -37,6 +38,7 @@ public interface ProtocolFactory {
      *
      * @param settings settings that were checked before
      */
+    @Provisional
     default boolean isDurable(Settings settings) {
         return false;
     }
@@ -46,6 +48,7 @@ public interface ProtocolFactory {
      * {@linkplain EngineProtocol#prepare prepares} its instances, and creates none to warm up the JVM. The test kit runs them
      * in real time, so a failure can't be replayed from a seed.
      */
+    @Provisional
     default boolean isDeterministic() {
         return true;
     }

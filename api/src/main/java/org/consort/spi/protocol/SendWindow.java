@@ -3,6 +3,7 @@ package org.consort.spi.protocol;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.consort.Provisional;
 import org.consort.View;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * one. On a slow link, a full block takes much longer than that. So if a window stays small and full, it assumes the
  * present trip, but at most 60 ms more if others may have caused it.
  */
+@Provisional
 public final class SendWindow {
 
     private static final long MILLI = 1_000_000;

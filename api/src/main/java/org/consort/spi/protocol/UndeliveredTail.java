@@ -2,6 +2,7 @@ package org.consort.spi.protocol;
 
 import java.util.List;
 import org.consort.Delivery;
+import org.consort.Provisional;
 import org.consort.View;
 
 /**
@@ -13,6 +14,7 @@ import org.consort.View;
  *     the member has no log that follows its state
  * @param entries the entries in delivery order; borrowed until the next call of the protocol
  */
+@Provisional
 public record UndeliveredTail(List<Long> progress, List<Entry> entries) {
 
     /** An empty tail. */

@@ -1,6 +1,7 @@
 package org.consort.spi.protocol;
 
 import java.util.List;
+import org.consort.Provisional;
 import org.consort.View;
 import org.consort.VoterId;
 
@@ -10,6 +11,7 @@ import org.consort.VoterId;
  *
  * @param ids empty if the group has no fixed voters, or if this member does not know them yet
  */
+@Provisional
 public record VoterSet(List<VoterId> ids, Stage stage) {
 
     /** Whether the group still gives out votes by itself. */

@@ -3,12 +3,16 @@
  * Applications do not use this package.
  *
  * <p>Start with {@link org.consort.spi.service.ServiceInvoker}.
+ *
+ * <p>This package is {@linkplain org.consort.Provisional provisional}.
  */
 @Export
 @Version("0.1.0")
 @NullMarked
+@Provisional
 package org.consort.spi.service;
 
+import org.consort.Provisional;
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

@@ -124,7 +124,7 @@ record Module(String path, Path folder) {
         return folder.resolve("target/classes/org/consort");
     }
 
-    private String packageOf(Path source) {
+    String packageOf(Path source) {
         return folder.resolve("src/main/java")
                 .relativize(source.getParent())
                 .toString()
