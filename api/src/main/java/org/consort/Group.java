@@ -150,7 +150,18 @@ public interface Group extends Messenger {
 
         /** Copies the lists. */
         @Provisional
-        public Status(State state, Optional<View> view, Optional<MemberId> leader, List<VoterId> voters, List<VoterId> missingVoters, List<VersionLevel> versions, List<Condition> conditions, boolean hasLastCopy, List<Path> rescueFiles, Duration suspicionTimeout, Duration threadSilence) {
+        public Status(
+                State state,
+                Optional<View> view,
+                Optional<MemberId> leader,
+                List<VoterId> voters,
+                List<VoterId> missingVoters,
+                List<VersionLevel> versions,
+                List<Condition> conditions,
+                boolean hasLastCopy,
+                List<Path> rescueFiles,
+                Duration suspicionTimeout,
+                Duration threadSilence) {
             this.state = state;
             this.view = view;
             this.leader = leader;
@@ -174,17 +185,24 @@ public interface Group extends Messenger {
             return view;
         }
 
-        /** The member that decides the order; empty during an election, and unless this node is {@link State#ACTIVE}. */
+        /**
+         * The member that decides the order; empty during an election, and unless this node is {@link State#ACTIVE}.
+         */
         public Optional<MemberId> leader() {
             return leader;
         }
 
-        /** The voters of a durable group, running or not. Empty for a group in memory, and until this node knows them. */
+        /**
+         * The voters of a durable group, running or not. Empty for a group in memory, and until this node knows them.
+         */
         public List<VoterId> voters() {
             return voters;
         }
 
-        /** The voters that are not in the view, or whose logs are not on disk: they are still being written, or the disk is failing. The list may be out of date while this node is {@link State#JOINING}. */
+        /**
+         * The voters that are not in the view, or whose logs are not on disk: they are still being written, or the disk
+         * is failing. The list may be out of date while this node is {@link State#JOINING}.
+         */
         public List<VoterId> missingVoters() {
             return missingVoters;
         }
@@ -204,7 +222,10 @@ public interface Group extends Messenger {
             return hasLastCopy;
         }
 
-        /** Backups in this node's data directory with state that the node has given up, and that the group may lack. Sorted by name. A file is listed until an operator removes it, also after a restart. */
+        /**
+         * Backups in this node's data directory with state that the node has given up, and that the group may lack.
+         * Sorted by name. A file is listed until an operator removes it, also after a restart.
+         */
         public List<Path> rescueFiles() {
             return rescueFiles;
         }
@@ -273,17 +294,51 @@ public interface Group extends Messenger {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Status that && state == that.state && view.equals(that.view) && leader.equals(that.leader) && voters.equals(that.voters) && missingVoters.equals(that.missingVoters) && versions.equals(that.versions) && conditions.equals(that.conditions) && hasLastCopy == that.hasLastCopy && rescueFiles.equals(that.rescueFiles) && suspicionTimeout.equals(that.suspicionTimeout) && threadSilence.equals(that.threadSilence);
+            return other instanceof Status that
+                    && state == that.state
+                    && view.equals(that.view)
+                    && leader.equals(that.leader)
+                    && voters.equals(that.voters)
+                    && missingVoters.equals(that.missingVoters)
+                    && versions.equals(that.versions)
+                    && conditions.equals(that.conditions)
+                    && hasLastCopy == that.hasLastCopy
+                    && rescueFiles.equals(that.rescueFiles)
+                    && suspicionTimeout.equals(that.suspicionTimeout)
+                    && threadSilence.equals(that.threadSilence);
         }
 
         @Override
         public int hashCode() {
-            return Objects.hash(state, view, leader, voters, missingVoters, versions, conditions, hasLastCopy, rescueFiles, suspicionTimeout, threadSilence);
+            return Objects.hash(
+                    state,
+                    view,
+                    leader,
+                    voters,
+                    missingVoters,
+                    versions,
+                    conditions,
+                    hasLastCopy,
+                    rescueFiles,
+                    suspicionTimeout,
+                    threadSilence);
         }
 
         @Override
         public String toString() {
-            return "Status[state=%s, view=%s, leader=%s, voters=%s, missingVoters=%s, versions=%s, conditions=%s, hasLastCopy=%s, rescueFiles=%s, suspicionTimeout=%s, threadSilence=%s]".formatted(state, view, leader, voters, missingVoters, versions, conditions, hasLastCopy, rescueFiles, suspicionTimeout, threadSilence);
+            return "Status[state=%s, view=%s, leader=%s, voters=%s, missingVoters=%s, versions=%s, conditions=%s, hasLastCopy=%s, rescueFiles=%s, suspicionTimeout=%s, threadSilence=%s]"
+                    .formatted(
+                            state,
+                            view,
+                            leader,
+                            voters,
+                            missingVoters,
+                            versions,
+                            conditions,
+                            hasLastCopy,
+                            rescueFiles,
+                            suspicionTimeout,
+                            threadSilence);
         }
     }
 

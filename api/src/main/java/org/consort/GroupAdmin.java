@@ -52,10 +52,10 @@ public interface GroupAdmin {
     /**
      * Forces the group to continue with a stack when its protocol can no longer order messages, because too many
      * members have crashed or can't be reached. The reachable member with the most complete log ends the epoch, and
-     * continues in a new epoch on a new {@linkplain View#timeline timeline}. The new timeline wins if it ever meets the old one.
-     * All other members save their state in rescue files and rejoin, even those that return later. <b>Entries that only
-     * unreachable members had are lost, even if they were acknowledged.</b> An operator must therefore make this
-     * decision, and it is logged.
+     * continues in a new epoch on a new {@linkplain View#timeline timeline}. The new timeline wins if it ever meets the
+     * old one. All other members save their state in rescue files and rejoin, even those that return later. <b>Entries
+     * that only unreachable members had are lost, even if they were acknowledged.</b> An operator must therefore make
+     * this decision, and it is logged.
      *
      * <p>For a durable group, the new timeline is a new group ID, and no log joins or yields to it. The other reachable
      * nodes leave. They and the missing ones join when an operator has moved their logs away.
@@ -76,21 +76,21 @@ public interface GroupAdmin {
      * @param remove names of voters, running or not. One that runs becomes a learner
      * @param add names of members
      * @return the voters, once the change is committed. Fails with {@link NotExecutedException} if the group is not
-     *     durable, a name is unknown, this node is not among the {@code security.operators}, or no majority of the old or
-     *     the new voters is reachable. Fails with {@link OutcomeUnknownException} if the change is not committed within
-     *     five suspicion timeouts, or another change comes first
+     *     durable, a name is unknown, this node is not among the {@code security.operators}, or no majority of the old
+     *     or the new voters is reachable. Fails with {@link OutcomeUnknownException} if the change is not committed
+     *     within five suspicion timeouts, or another change comes first
      */
     CompletableFuture<List<VoterId>> changeVoters(Set<String> remove, Set<String> add);
 
     /**
      * Completes a rolling upgrade: raises the version level of each module to the installed version, which enables its
-     * new operations. Models that were installed after the group was bootstrapped are added to it, and start empty. <b>This
-     * can't be undone.</b> Nodes with an older version can then neither join the group nor read its logs. It is safe to
-     * repeat the call.
+     * new operations. Models that were installed after the group was bootstrapped are added to it, and start empty.
+     * <b>This can't be undone.</b> Nodes with an older version can then neither join the group nor read its logs. It is
+     * safe to repeat the call.
      *
      * @return the levels. Fails with {@link NotExecutedException} if the members run different versions or models, a
-     *     voter is missing, the view changes meanwhile, or this node is not among the {@code security.operators}; otherwise
-     *     like {@link Group#submit(ByteBuffer)}
+     *     voter is missing, the view changes meanwhile, or this node is not among the {@code security.operators};
+     *     otherwise like {@link Group#submit(ByteBuffer)}
      */
     CompletableFuture<List<VersionLevel>> raiseVersionLevels();
 

@@ -20,7 +20,8 @@ public final class GroupSettings {
 
     /** Copies the collections, removes spaces around the seeds, and checks the name. */
     @Provisional
-    public GroupSettings(String name, String protocol, String transport, List<String> seeds, Map<String, String> settings) {
+    public GroupSettings(
+            String name, String protocol, String transport, List<String> seeds, Map<String, String> settings) {
         Names.check("group name", name);
         this.name = name;
         this.protocol = protocol;
@@ -44,12 +45,18 @@ public final class GroupSettings {
         return transport;
     }
 
-    /** Addresses where the node looks for the group, in the transport's format; its own address may be among them. An address on a different transport is prefixed with that transport's name, as in {@code main@127.0.0.1:7800}. */
+    /**
+     * Addresses where the node looks for the group, in the transport's format; its own address may be among them. An
+     * address on a different transport is prefixed with that transport's name, as in {@code main@127.0.0.1:7800}.
+     */
     public List<String> seeds() {
         return seeds;
     }
 
-    /** Host settings by their own names, and protocol settings as {@code PROTOCOL.name}, for example {@code ring.resilience}. */
+    /**
+     * Host settings by their own names, and protocol settings as {@code PROTOCOL.name}, for example
+     * {@code ring.resilience}.
+     */
     public Map<String, String> settings() {
         return settings;
     }
@@ -83,7 +90,12 @@ public final class GroupSettings {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof GroupSettings that && name.equals(that.name) && protocol.equals(that.protocol) && transport.equals(that.transport) && seeds.equals(that.seeds) && settings.equals(that.settings);
+        return other instanceof GroupSettings that
+                && name.equals(that.name)
+                && protocol.equals(that.protocol)
+                && transport.equals(that.transport)
+                && seeds.equals(that.seeds)
+                && settings.equals(that.settings);
     }
 
     @Override
@@ -93,6 +105,7 @@ public final class GroupSettings {
 
     @Override
     public String toString() {
-        return "GroupSettings[name=%s, protocol=%s, transport=%s, seeds=%s, settings=%s]".formatted(name, protocol, transport, seeds, settings);
+        return "GroupSettings[name=%s, protocol=%s, transport=%s, seeds=%s, settings=%s]"
+                .formatted(name, protocol, transport, seeds, settings);
     }
 }

@@ -5,9 +5,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A message that is delivered to listeners.
- */
+/** A message that is delivered to listeners. */
 public final class Message {
 
     private final MemberId sender;
@@ -46,7 +44,10 @@ public final class Message {
         return receipt;
     }
 
-    /** The bytes: read-only, and valid for as long as the listener needs them. Each call returns a buffer with its own position, so listeners do not affect each other. */
+    /**
+     * The bytes: read-only, and valid for as long as the listener needs them. Each call returns a buffer with its own
+     * position, so listeners do not affect each other.
+     */
     public ByteBuffer payload() {
         return payload.asReadOnlyBuffer();
     }
@@ -67,7 +68,12 @@ public final class Message {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Message that && sender.equals(that.sender) && level == that.level && receipt.equals(that.receipt) && payload.equals(that.payload) && id.equals(that.id);
+        return other instanceof Message that
+                && sender.equals(that.sender)
+                && level == that.level
+                && receipt.equals(that.receipt)
+                && payload.equals(that.payload)
+                && id.equals(that.id);
     }
 
     @Override
@@ -77,6 +83,7 @@ public final class Message {
 
     @Override
     public String toString() {
-        return "Message[sender=%s, level=%s, receipt=%s, payload=%s, id=%s]".formatted(sender, level, receipt, payload, id);
+        return "Message[sender=%s, level=%s, receipt=%s, payload=%s, id=%s]"
+                .formatted(sender, level, receipt, payload, id);
     }
 }

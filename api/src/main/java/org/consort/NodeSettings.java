@@ -8,9 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The configuration of a node: its name, its properties, and the settings of each transport. Immutable.
- */
+/** The configuration of a node: its name, its properties, and the settings of each transport. Immutable. */
 public final class NodeSettings {
 
     private final String name;
@@ -21,7 +19,12 @@ public final class NodeSettings {
 
     /** Copies the maps and checks the name. */
     @Provisional
-    public NodeSettings(String name, Map<String, String> properties, Map<String, Map<String, String>> transports, boolean shutdownHook, Optional<Path> data) {
+    public NodeSettings(
+            String name,
+            Map<String, String> properties,
+            Map<String, Map<String, String>> transports,
+            boolean shutdownHook,
+            Optional<Path> data) {
         Names.check("node name", name);
         Map<String, Map<String, String>> copy = new TreeMap<>();
         transports.forEach((named, settings) -> copy.put(named, Map.copyOf(settings)));
@@ -48,17 +51,25 @@ public final class NodeSettings {
         return properties;
     }
 
-    /** The settings of each transport by its name, for example {@code tcp → {port=7800}}. If the name is not a transport type, the setting {@code type} is required, as in {@code fast → {type=tcp, port=7900}}. */
+    /**
+     * The settings of each transport by its name, for example {@code tcp → {port=7800}}. If the name is not a transport
+     * type, the setting {@code type} is required, as in {@code fast → {type=tcp, port=7900}}.
+     */
     public Map<String, Map<String, String>> transports() {
         return transports;
     }
 
-    /** Whether {@link Node#start} registers a hook that closes the node when the JVM shuts down, as it does on SIGTERM. */
+    /**
+     * Whether {@link Node#start} registers a hook that closes the node when the JVM shuts down, as it does on SIGTERM.
+     */
     public boolean shutdownHook() {
         return shutdownHook;
     }
 
-    /** The directory in which the node keeps its files, in a subdirectory with its name. If empty, the system property {@code consort.data} applies. */
+    /**
+     * The directory in which the node keeps its files, in a subdirectory with its name. If empty, the system property
+     * {@code consort.data} applies.
+     */
     public Optional<Path> data() {
         return data;
     }
@@ -99,7 +110,12 @@ public final class NodeSettings {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof NodeSettings that && name.equals(that.name) && properties.equals(that.properties) && transports.equals(that.transports) && shutdownHook == that.shutdownHook && data.equals(that.data);
+        return other instanceof NodeSettings that
+                && name.equals(that.name)
+                && properties.equals(that.properties)
+                && transports.equals(that.transports)
+                && shutdownHook == that.shutdownHook
+                && data.equals(that.data);
     }
 
     @Override
@@ -109,6 +125,7 @@ public final class NodeSettings {
 
     @Override
     public String toString() {
-        return "NodeSettings[name=%s, properties=%s, transports=%s, shutdownHook=%s, data=%s]".formatted(name, properties, transports, shutdownHook, data);
+        return "NodeSettings[name=%s, properties=%s, transports=%s, shutdownHook=%s, data=%s]"
+                .formatted(name, properties, transports, shutdownHook, data);
     }
 }

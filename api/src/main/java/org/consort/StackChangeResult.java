@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The group runs on the requested stack.
- */
+/** The group runs on the requested stack. */
 public final class StackChangeResult {
 
     private final long epoch;
@@ -38,14 +36,22 @@ public final class StackChangeResult {
         return timeline;
     }
 
-    /** Names of the members and voters that a forced change could not reach, or whose log a faulty protocol could not read; otherwise empty. Entries after {@code lastIndex} that only they had are no longer in the log, even if they were acknowledged. Members that return keep those entries, in their logs on disk or in rescue files. */
+    /**
+     * Names of the members and voters that a forced change could not reach, or whose log a faulty protocol could not
+     * read; otherwise empty. Entries after {@code lastIndex} that only they had are no longer in the log, even if they
+     * were acknowledged. Members that return keep those entries, in their logs on disk or in rescue files.
+     */
     public List<String> missing() {
         return missing;
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof StackChangeResult that && epoch == that.epoch && lastIndex == that.lastIndex && timeline == that.timeline && missing.equals(that.missing);
+        return other instanceof StackChangeResult that
+                && epoch == that.epoch
+                && lastIndex == that.lastIndex
+                && timeline == that.timeline
+                && missing.equals(that.missing);
     }
 
     @Override
@@ -55,6 +61,7 @@ public final class StackChangeResult {
 
     @Override
     public String toString() {
-        return "StackChangeResult[epoch=%s, lastIndex=%s, timeline=%s, missing=%s]".formatted(epoch, lastIndex, timeline, missing);
+        return "StackChangeResult[epoch=%s, lastIndex=%s, timeline=%s, missing=%s]"
+                .formatted(epoch, lastIndex, timeline, missing);
     }
 }

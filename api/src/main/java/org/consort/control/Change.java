@@ -9,9 +9,7 @@ import org.consort.Provisional;
 import org.consort.internal.Utf8;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A change to submit to the group.
- */
+/** A change to submit to the group. */
 public final class Change {
 
     /** The longest argument, in bytes. */
@@ -33,7 +31,13 @@ public final class Change {
      * @throws IllegalArgumentException if a limit is exceeded; the message says which
      */
     @Provisional
-    public Change(String type, ByteBuffer argument, Target target, CommitRule rule, Duration timeout, boolean ejectOnMismatch) {
+    public Change(
+            String type,
+            ByteBuffer argument,
+            Target target,
+            CommitRule rule,
+            Duration timeout,
+            boolean ejectOnMismatch) {
         TypeName.check("change type", type);
         requireNonNull(target, "target");
         requireNonNull(rule, "rule");
@@ -115,7 +119,13 @@ public final class Change {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Change that && type.equals(that.type) && argument.equals(that.argument) && target.equals(that.target) && rule.equals(that.rule) && timeout.equals(that.timeout) && ejectOnMismatch == that.ejectOnMismatch;
+        return other instanceof Change that
+                && type.equals(that.type)
+                && argument.equals(that.argument)
+                && target.equals(that.target)
+                && rule.equals(that.rule)
+                && timeout.equals(that.timeout)
+                && ejectOnMismatch == that.ejectOnMismatch;
     }
 
     @Override
@@ -125,6 +135,7 @@ public final class Change {
 
     @Override
     public String toString() {
-        return "Change[type=%s, argument=%s, target=%s, rule=%s, timeout=%s, ejectOnMismatch=%s]".formatted(type, argument, target, rule, timeout, ejectOnMismatch);
+        return "Change[type=%s, argument=%s, target=%s, rule=%s, timeout=%s, ejectOnMismatch=%s]"
+                .formatted(type, argument, target, rule, timeout, ejectOnMismatch);
     }
 }

@@ -7,9 +7,7 @@ import org.consort.Provisional;
 import org.consort.Receipt;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A change as its handler sees it.
- */
+/** A change as its handler sees it. */
 public final class ChangeExecution {
 
     private final String type;
@@ -49,7 +47,11 @@ public final class ChangeExecution {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof ChangeExecution that && type.equals(that.type) && argument.equals(that.argument) && receipt.equals(that.receipt) && origin.equals(that.origin);
+        return other instanceof ChangeExecution that
+                && type.equals(that.type)
+                && argument.equals(that.argument)
+                && receipt.equals(that.receipt)
+                && origin.equals(that.origin);
     }
 
     @Override
@@ -59,6 +61,7 @@ public final class ChangeExecution {
 
     @Override
     public String toString() {
-        return "ChangeExecution[type=%s, argument=%s, receipt=%s, origin=%s]".formatted(type, argument, receipt, origin);
+        return "ChangeExecution[type=%s, argument=%s, receipt=%s, origin=%s]"
+                .formatted(type, argument, receipt, origin);
     }
 }

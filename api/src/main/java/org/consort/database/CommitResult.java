@@ -6,9 +6,7 @@ import java.util.Optional;
 import org.consort.Provisional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The result of a committed transaction.
- */
+/** The result of a committed transaction. */
 public final class CommitResult {
 
     private final long revision;
@@ -19,7 +17,12 @@ public final class CommitResult {
 
     /** Copies the lists. */
     @Provisional
-    public CommitResult(long revision, List<Optional<Row>> rows, List<Boolean> branches, List<RangeResult> ranges, long databaseRevision) {
+    public CommitResult(
+            long revision,
+            List<Optional<Row>> rows,
+            List<Boolean> branches,
+            List<RangeResult> ranges,
+            long databaseRevision) {
         this.revision = revision;
         this.rows = List.copyOf(rows);
         this.branches = List.copyOf(branches);
@@ -37,7 +40,9 @@ public final class CommitResult {
         return rows;
     }
 
-    /** For each {@code branch} step that ran, whether its conditions held; a branch comes before those that it contains. */
+    /**
+     * For each {@code branch} step that ran, whether its conditions held; a branch comes before those that it contains.
+     */
     public List<Boolean> branches() {
         return branches;
     }
@@ -47,14 +52,22 @@ public final class CommitResult {
         return ranges;
     }
 
-    /** The {@linkplain Database#revision revision of the database} after the transaction; less than {@code revision} if the transaction changed no row. */
+    /**
+     * The {@linkplain Database#revision revision of the database} after the transaction; less than {@code revision} if
+     * the transaction changed no row.
+     */
     public long databaseRevision() {
         return databaseRevision;
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof CommitResult that && revision == that.revision && rows.equals(that.rows) && branches.equals(that.branches) && ranges.equals(that.ranges) && databaseRevision == that.databaseRevision;
+        return other instanceof CommitResult that
+                && revision == that.revision
+                && rows.equals(that.rows)
+                && branches.equals(that.branches)
+                && ranges.equals(that.ranges)
+                && databaseRevision == that.databaseRevision;
     }
 
     @Override
@@ -64,6 +77,7 @@ public final class CommitResult {
 
     @Override
     public String toString() {
-        return "CommitResult[revision=%s, rows=%s, branches=%s, ranges=%s, databaseRevision=%s]".formatted(revision, rows, branches, ranges, databaseRevision);
+        return "CommitResult[revision=%s, rows=%s, branches=%s, ranges=%s, databaseRevision=%s]"
+                .formatted(revision, rows, branches, ranges, databaseRevision);
     }
 }

@@ -20,9 +20,9 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <p>Get it with {@code group.get(Database.class)}, or as an OSGi service with the property {@code consort.group}. The
  * object remains valid until the node leaves the group. Every write has a <em>revision</em>: the index of its log entry
- * plus a base that rises when the group is bootstrapped or forced. <em>Local</em> reads ({@link #get}, {@link #snapshot}, {@link #snapshotAt}) see this
- * member's replica, which may lag behind. <em>Linearizable</em> reads ({@link #read}, {@link #linearizableSnapshot})
- * see everything that was acknowledged anywhere before the call.
+ * plus a base that rises when the group is bootstrapped or forced. <em>Local</em> reads ({@link #get},
+ * {@link #snapshot}, {@link #snapshotAt}) see this member's replica, which may lag behind. <em>Linearizable</em> reads
+ * ({@link #read}, {@link #linearizableSnapshot}) see everything that was acknowledged anywhere before the call.
  *
  * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on
  * the group's callback thread, with the result or exceptionally with a {@link ConsortException}. A {@code Long} result

@@ -16,7 +16,8 @@ public interface ExtendedDatabase extends Database {
     /**
      * Returns the same database, with these operations.
      *
-     * @throws ClassCastException unless the database came from {@link org.consort.Group#get}, or is Consort's OSGi service
+     * @throws ClassCastException unless the database came from {@link org.consort.Group#get}, or is Consort's OSGi
+     *     service
      */
     static ExtendedDatabase of(Database database) {
         return (ExtendedDatabase) database;
@@ -49,8 +50,8 @@ public interface ExtendedDatabase extends Database {
     /**
      * The number that is added to a log position to make a revision or a fencing token. It is 4,096 times the time in
      * milliseconds at which the group was bootstrapped or last forced. So both keep rising even if the group loses its
-     * state, unless the next bootstrap node's clock is behind by about the old group's age. Returns 0 before this node has
-     * joined.
+     * state, unless the next bootstrap node's clock is behind by about the old group's age. Returns 0 before this node
+     * has joined.
      */
     long tokenBase();
 }

@@ -8,7 +8,7 @@ import org.consort.Receipt;
  * database itself rejects writes under a lock that is no longer held.
  *
  * @param lock the lock's ID, which is the log index of the request
- * @param token the fencing token, which is the log position of the grant, with {@link ExtendedDatabase#tokenBase} added to both
- *     parts. Its index alone is a fencing token too
+ * @param token the fencing token, which is the log position of the grant, with {@link ExtendedDatabase#tokenBase} added
+ *     to both parts. Its index alone is a fencing token too
  */
 public record LockHandle(long lock, Receipt token) {}

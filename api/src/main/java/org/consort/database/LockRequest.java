@@ -43,7 +43,8 @@ public final class LockRequest {
      * @throws IllegalArgumentException if there is no scope, or too many, or a time is out of range
      */
     @Provisional
-    public LockRequest(List<Scope> scopes, Optional<Duration> lease, Optional<Duration> timeout, Optional<LockHandle> heldLock) {
+    public LockRequest(
+            List<Scope> scopes, Optional<Duration> lease, Optional<Duration> timeout, Optional<LockHandle> heldLock) {
         scopes = List.copyOf(scopes);
         if (scopes.isEmpty() || scopes.size() > MAX_SCOPES) {
             throw new IllegalArgumentException("a lock request must have 1 to " + MAX_SCOPES + " scopes, not "
@@ -66,7 +67,10 @@ public final class LockRequest {
         return scopes;
     }
 
-    /** The maximum time for which the lock is held, unless it is renewed. If empty, the lock is held until it is released or the member leaves. */
+    /**
+     * The maximum time for which the lock is held, unless it is renewed. If empty, the lock is held until it is
+     * released or the member leaves.
+     */
     public Optional<Duration> lease() {
         return lease;
     }
@@ -132,7 +136,11 @@ public final class LockRequest {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof LockRequest that && scopes.equals(that.scopes) && lease.equals(that.lease) && timeout.equals(that.timeout) && heldLock.equals(that.heldLock);
+        return other instanceof LockRequest that
+                && scopes.equals(that.scopes)
+                && lease.equals(that.lease)
+                && timeout.equals(that.timeout)
+                && heldLock.equals(that.heldLock);
     }
 
     @Override

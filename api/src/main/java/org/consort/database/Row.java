@@ -8,9 +8,7 @@ import org.consort.MemberId;
 import org.consort.Provisional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A row as it was at some revision.
- */
+/** A row as it was at some revision. */
 public final class Row {
 
     private final Key key;
@@ -23,7 +21,14 @@ public final class Row {
 
     /** Takes a read-only view of the value. */
     @Provisional
-    public Row(Key key, ByteBuffer value, long revision, long createRevision, long version, long lease, Optional<MemberId> writer) {
+    public Row(
+            Key key,
+            ByteBuffer value,
+            long revision,
+            long createRevision,
+            long version,
+            long lease,
+            Optional<MemberId> writer) {
         this.key = key;
         this.value = value.asReadOnlyBuffer();
         this.revision = revision;
@@ -99,7 +104,14 @@ public final class Row {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Row that && key.equals(that.key) && value.equals(that.value) && revision == that.revision && createRevision == that.createRevision && version == that.version && lease == that.lease && writer.equals(that.writer);
+        return other instanceof Row that
+                && key.equals(that.key)
+                && value.equals(that.value)
+                && revision == that.revision
+                && createRevision == that.createRevision
+                && version == that.version
+                && lease == that.lease
+                && writer.equals(that.writer);
     }
 
     @Override

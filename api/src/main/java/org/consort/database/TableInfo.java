@@ -4,9 +4,7 @@ import java.util.Objects;
 import org.consort.Provisional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Information about a table at this member.
- */
+/** Information about a table at this member. */
 public final class TableInfo {
 
     /** The overhead that each row adds to the size of its table, in bytes. */
@@ -61,7 +59,12 @@ public final class TableInfo {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof TableInfo that && name.equals(that.name) && revision == that.revision && rows == that.rows && bytes == that.bytes && quotaBytes == that.quotaBytes;
+        return other instanceof TableInfo that
+                && name.equals(that.name)
+                && revision == that.revision
+                && rows == that.rows
+                && bytes == that.bytes
+                && quotaBytes == that.quotaBytes;
     }
 
     @Override
@@ -71,6 +74,7 @@ public final class TableInfo {
 
     @Override
     public String toString() {
-        return "TableInfo[name=%s, revision=%s, rows=%s, bytes=%s, quotaBytes=%s]".formatted(name, revision, rows, bytes, quotaBytes);
+        return "TableInfo[name=%s, revision=%s, rows=%s, bytes=%s, quotaBytes=%s]"
+                .formatted(name, revision, rows, bytes, quotaBytes);
     }
 }

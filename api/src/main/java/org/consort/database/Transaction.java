@@ -25,8 +25,8 @@ public final class Transaction {
     public static final int MAX_DEPTH = 64;
 
     /**
-     * Maximum number of rows in all ranges that a transaction deletes, scans or compares. {@link ExtendedDatabase#submitLarge}
-     * allows more.
+     * Maximum number of rows in all ranges that a transaction deletes, scans or compares.
+     * {@link ExtendedDatabase#submitLarge} allows more.
      */
     public static final int MAX_RANGE_ROWS = 1 << 18;
 
@@ -168,8 +168,9 @@ public final class Transaction {
         }
 
         /**
-         * Continues only if nobody holds an exclusive {@linkplain ExtendedDatabase#acquireTurn turn} for the row. Otherwise the
-         * transaction is rejected with {@link DatabaseError#LOCKED}. A turn for the whole table does not count.
+         * Continues only if nobody holds an exclusive {@linkplain ExtendedDatabase#acquireTurn turn} for the row.
+         * Otherwise the transaction is rejected with {@link DatabaseError#LOCKED}. A turn for the whole table does not
+         * count.
          */
         @Provisional
         public Builder ifNoTurn(String table, Key key) {
@@ -400,7 +401,10 @@ public final class Transaction {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Transaction that && steps.equals(that.steps) && lock.equals(that.lock) && unlocks == that.unlocks;
+        return other instanceof Transaction that
+                && steps.equals(that.steps)
+                && lock.equals(that.lock)
+                && unlocks == that.unlocks;
     }
 
     @Override

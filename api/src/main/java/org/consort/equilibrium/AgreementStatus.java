@@ -6,9 +6,7 @@ import org.consort.Provisional;
 import org.consort.Receipt;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The status of an agreement, as one member sees it.
- */
+/** The status of an agreement, as one member sees it. */
 public final class AgreementStatus<T> {
 
     private final T value;
@@ -27,22 +25,34 @@ public final class AgreementStatus<T> {
         this.settled = settled;
     }
 
-    /** For a {@link MaxMap}, the value that all members have; for numbers, the middle of the members' known values, or the mean of their proposals. */
+    /**
+     * For a {@link MaxMap}, the value that all members have; for numbers, the middle of the members' known values, or
+     * the mean of their proposals.
+     */
     public T value() {
         return value;
     }
 
-    /** How far apart the members are: for numbers, the difference between the greatest and the smallest value; for a {@link MaxMap}, the number of names for which this member has received more than {@code value} shows. */
+    /**
+     * How far apart the members are: for numbers, the difference between the greatest and the smallest value; for a
+     * {@link MaxMap}, the number of names for which this member has received more than {@code value} shows.
+     */
     public double spread() {
         return spread;
     }
 
-    /** How many members' proposals the value contains: for numbers, only members of the current view; for a {@link MaxMap}, all nodes that have ever proposed. */
+    /**
+     * How many members' proposals the value contains: for numbers, only members of the current view; for a
+     * {@link MaxMap}, all nodes that have ever proposed.
+     */
     public int contributors() {
         return contributors;
     }
 
-    /** Identifies the value and everything that it is computed from: members that see the same version see the same value. */
+    /**
+     * Identifies the value and everything that it is computed from: members that see the same version see the same
+     * value.
+     */
     public long version() {
         return version;
     }
@@ -62,7 +72,12 @@ public final class AgreementStatus<T> {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof AgreementStatus<?> that && value.equals(that.value) && Double.compare(spread, that.spread) == 0 && contributors == that.contributors && version == that.version && settled.equals(that.settled);
+        return other instanceof AgreementStatus<?> that
+                && value.equals(that.value)
+                && Double.compare(spread, that.spread) == 0
+                && contributors == that.contributors
+                && version == that.version
+                && settled.equals(that.settled);
     }
 
     @Override
@@ -72,6 +87,7 @@ public final class AgreementStatus<T> {
 
     @Override
     public String toString() {
-        return "AgreementStatus[value=%s, spread=%s, contributors=%s, version=%s, settled=%s]".formatted(value, spread, contributors, version, settled);
+        return "AgreementStatus[value=%s, spread=%s, contributors=%s, version=%s, settled=%s]"
+                .formatted(value, spread, contributors, version, settled);
     }
 }

@@ -73,8 +73,8 @@ public record Job(
      * @param number 1 for the first
      * @param member the member that runs it, or ran it
      * @param token the revision at which the member took the job. It is a fencing token,
-     *     {@linkplain org.consort.database.ExtendedDatabase#tokenBase greater} than that of any earlier attempt. The command
-     *     gets it in the environment variable {@code CONSORT_TOKEN}
+     *     {@linkplain org.consort.database.ExtendedDatabase#tokenBase greater} than that of any earlier attempt. The
+     *     command gets it in the environment variable {@code CONSORT_TOKEN}
      * @param started time of its start, by the clock of that member
      * @param cancelled whether its cancellation was requested
      * @param slots how many ranks each member has, including the one that runs the command

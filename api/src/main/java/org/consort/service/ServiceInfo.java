@@ -7,9 +7,7 @@ import org.consort.MemberId;
 import org.consort.Provisional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Information about a service at this member.
- */
+/** Information about a service at this member. */
 public final class ServiceInfo {
 
     /** The role of a member for a service. */
@@ -24,9 +22,7 @@ public final class ServiceInfo {
         STANDBY
     }
 
-    /**
-     * A member that replicates a service.
-     */
+    /** A member that replicates a service. */
     public static final class Replica {
 
         private final MemberId member;
@@ -53,7 +49,10 @@ public final class ServiceInfo {
             return role;
         }
 
-        /** The {@linkplain ServiceBuilder#release release} of the member's object; empty unless the service is stateful and {@code active}. */
+        /**
+         * The {@linkplain ServiceBuilder#release release} of the member's object; empty unless the service is stateful
+         * and {@code active}.
+         */
         public String release() {
             return release;
         }
@@ -65,7 +64,11 @@ public final class ServiceInfo {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Replica that && member.equals(that.member) && role == that.role && release.equals(that.release) && properties.equals(that.properties);
+            return other instanceof Replica that
+                    && member.equals(that.member)
+                    && role == that.role
+                    && release.equals(that.release)
+                    && properties.equals(that.properties);
         }
 
         @Override
@@ -75,7 +78,8 @@ public final class ServiceInfo {
 
         @Override
         public String toString() {
-            return "Replica[member=%s, role=%s, release=%s, properties=%s]".formatted(member, role, release, properties);
+            return "Replica[member=%s, role=%s, release=%s, properties=%s]"
+                    .formatted(member, role, release, properties);
         }
     }
 
@@ -90,7 +94,15 @@ public final class ServiceInfo {
 
     /** Copies the lists. */
     @Provisional
-    public ServiceInfo(String name, String algorithm, List<String> interfaces, long generation, List<Replica> replicas, long calls, long mismatches, String detail) {
+    public ServiceInfo(
+            String name,
+            String algorithm,
+            List<String> interfaces,
+            long generation,
+            List<Replica> replicas,
+            long calls,
+            long mismatches,
+            String detail) {
         this.name = name;
         this.algorithm = algorithm;
         this.interfaces = List.copyOf(interfaces);
@@ -136,14 +148,24 @@ public final class ServiceInfo {
         return mismatches;
     }
 
-    /** Why this node's object does not serve, or which call has stalled it, as a message for operators; otherwise empty. */
+    /**
+     * Why this node's object does not serve, or which call has stalled it, as a message for operators; otherwise empty.
+     */
     public String detail() {
         return detail;
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof ServiceInfo that && name.equals(that.name) && algorithm.equals(that.algorithm) && interfaces.equals(that.interfaces) && generation == that.generation && replicas.equals(that.replicas) && calls == that.calls && mismatches == that.mismatches && detail.equals(that.detail);
+        return other instanceof ServiceInfo that
+                && name.equals(that.name)
+                && algorithm.equals(that.algorithm)
+                && interfaces.equals(that.interfaces)
+                && generation == that.generation
+                && replicas.equals(that.replicas)
+                && calls == that.calls
+                && mismatches == that.mismatches
+                && detail.equals(that.detail);
     }
 
     @Override
@@ -153,6 +175,7 @@ public final class ServiceInfo {
 
     @Override
     public String toString() {
-        return "ServiceInfo[name=%s, algorithm=%s, interfaces=%s, generation=%s, replicas=%s, calls=%s, mismatches=%s, detail=%s]".formatted(name, algorithm, interfaces, generation, replicas, calls, mismatches, detail);
+        return "ServiceInfo[name=%s, algorithm=%s, interfaces=%s, generation=%s, replicas=%s, calls=%s, mismatches=%s, detail=%s]"
+                .formatted(name, algorithm, interfaces, generation, replicas, calls, mismatches, detail);
     }
 }

@@ -16,9 +16,9 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface GroupSpi {
 
     /**
-     * How long ago this incarnation asked for the last {@linkplain Group#readPoint read point} that the group has confirmed;
-     * empty if there is none. It was a member then, or later, so this can be the basis of a lease. Unlike the future of
-     * a read point, it does not wait for the callback thread.
+     * How long ago this incarnation asked for the last {@linkplain Group#readPoint read point} that the group has
+     * confirmed; empty if there is none. It was a member then, or later, so this can be the basis of a lease. Unlike
+     * the future of a read point, it does not wait for the callback thread.
      */
     Optional<Duration> sinceConfirmed();
 

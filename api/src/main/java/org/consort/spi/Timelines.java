@@ -4,8 +4,8 @@ import org.consort.Provisional;
 import org.consort.View;
 
 /**
- * Creates and interprets the IDs of {@linkplain View#timeline timelines}. The upper six bits of an ID count how often the
- * group was forced. To applications, an ID is opaque.
+ * Creates and interprets the IDs of {@linkplain View#timeline timelines}. The upper six bits of an ID count how often
+ * the group was forced. To applications, an ID is opaque.
  */
 @Provisional
 public final class Timelines {
@@ -33,14 +33,16 @@ public final class Timelines {
 
     /**
      * Whether the group was bootstrapped, restored, forced or continued from an older copy between the previous
-     * timeline and that of the view. It may then have lost entries, and its timeline has a {@linkplain #startMillis time}. Under
-     * {@link View.Policy#LAST_SURVIVOR}, a timeline that was not forced counts as a side of a partition.
+     * timeline and that of the view. It may then have lost entries, and its timeline has a {@linkplain #startMillis
+     * time}. Under {@link View.Policy#LAST_SURVIVOR}, a timeline that was not forced counts as a side of a partition.
      *
      * @param previousTimeline 0 if there was none
      */
     public static boolean restartsAfter(View view, long previousTimeline) {
         long timeline = view.timeline();
-        boolean isSide = view.number() > 1 && view.policy() == View.Policy.LAST_SURVIVOR && forces(timeline) == forces(previousTimeline);
+        boolean isSide = view.number() > 1
+                && view.policy() == View.Policy.LAST_SURVIVOR
+                && forces(timeline) == forces(previousTimeline);
         return previousTimeline == 0 || timeline != previousTimeline && !isSide;
     }
 

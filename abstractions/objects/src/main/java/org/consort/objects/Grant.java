@@ -83,8 +83,8 @@ public final class Grant {
      * The fencing token. A later holder has a greater token. So a resource outside the group can reject every request
      * with a smaller token than one that it has seen.
      *
-     * <p>Tokens {@linkplain org.consort.database.ExtendedDatabase#tokenBase keep rising} even if the group loses its state and
-     * is bootstrapped again.
+     * <p>Tokens {@linkplain org.consort.database.ExtendedDatabase#tokenBase keep rising} even if the group loses its
+     * state and is bootstrapped again.
      */
     public long fencingToken() {
         return handle().token().index();

@@ -18,10 +18,10 @@ import org.consort.database.Transaction;
  * gaps. The first block has 64 IDs, and each further one is twice as large, up to about a million. So keep the object,
  * and do not create one for each ID.
  *
- * <p>IDs do not repeat even if the group loses its state. Like {@linkplain org.consort.database.ExtendedDatabase#tokenBase
- * fencing tokens}, they start from the time at which the group was bootstrapped, which leaves room for a billion IDs a
- * second. So they have 19 digits: put them into JSON as strings. The {@linkplain org.consort.objects package} describes
- * threads and errors.
+ * <p>IDs do not repeat even if the group loses its state. Like
+ * {@linkplain org.consort.database.ExtendedDatabase#tokenBase fencing tokens}, they start from the time at which the
+ * group was bootstrapped, which leaves room for a billion IDs a second. So they have 19 digits: put them into JSON as
+ * strings. The {@linkplain org.consort.objects package} describes threads and errors.
  */
 public final class IdGenerator {
 

@@ -24,8 +24,8 @@ import org.consort.spi.Blocking;
 
 /**
  * Writes a row fairly. An update is optimistic at first. After a conflict it waits for a
- * {@linkplain org.consort.database.ExtendedDatabase#acquireTurn turn}, and other writers of the row then wait behind it. Turns
- * only order the writers: the conditions of a transaction make it safe.
+ * {@linkplain org.consort.database.ExtendedDatabase#acquireTurn turn}, and other writers of the row then wait behind
+ * it. Turns only order the writers: the conditions of a transaction make it safe.
  */
 record Turns(Table table, Key key) {
 

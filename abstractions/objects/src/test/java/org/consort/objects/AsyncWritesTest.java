@@ -115,7 +115,8 @@ class AsyncWritesTest {
     @Test
     void writes_that_wait_for_a_turn_keep_their_order_and_do_not_delay_other_keys() throws Exception {
         map.put("k", 0);
-        LockHandle turn = ExtendedDatabase.of(database).acquireTurn(LockRequest.exclusive("map.m", Key.of("k")))
+        LockHandle turn = ExtendedDatabase.of(database)
+                .acquireTurn(LockRequest.exclusive("map.m", Key.of("k")))
                 .join();
         List<CompletableFuture<Optional<Integer>>> waiting = new ArrayList<>();
         for (int i = 1; i <= 20; i++) {
@@ -209,7 +210,9 @@ class AsyncWritesTest {
     @Test
     void waiting_writes_fail_when_the_node_stops() {
         map.put("k", 0);
-        ExtendedDatabase.of(database).acquireTurn(LockRequest.exclusive("map.m", Key.of("k"))).join();
+        ExtendedDatabase.of(database)
+                .acquireTurn(LockRequest.exclusive("map.m", Key.of("k")))
+                .join();
         var waiting = map.putAsync("k", 1);
 
         consort.kill("a");

@@ -179,7 +179,8 @@ class BulkWritesTest {
     @Test
     void put_all_waits_for_the_turn_of_a_key() {
         map.put("10005", -1);
-        LockHandle turn = ExtendedDatabase.of(database).acquireTurn(LockRequest.exclusive("map.m", Key.of("10005")))
+        LockHandle turn = ExtendedDatabase.of(database)
+                .acquireTurn(LockRequest.exclusive("map.m", Key.of("10005")))
                 .join();
         Caller<?> writer = Caller.start(Executors.callable(() -> map.putAll(entries(10))));
         Caller.awaitRows(group, "map.m", 6);

@@ -255,7 +255,8 @@ class DistributedLockTest {
         Caller<Long> waiter = lockAndUnlock("c");
         Caller.awaitLocks(consort.group("a"), 2);
         consort.group("a")
-                .admin().changeStack(
+                .admin()
+                .changeStack(
                         new ProtocolStack("quorum", consort.group("a").stack().transport(), Map.of()))
                 .join();
         long token = lock("b").fencingToken();

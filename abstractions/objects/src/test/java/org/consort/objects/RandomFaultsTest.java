@@ -118,7 +118,8 @@ class RandomFaultsTest {
             faults.remove(Fault.RECOVERY);
         } else {
             consort.group("a")
-                    .admin().changeStack(new ProtocolStack("quorum", Map.of("storage", "durable")))
+                    .admin()
+                    .changeStack(new ProtocolStack("quorum", Map.of("storage", "durable")))
                     .join();
         }
         Collections.shuffle(faults, random);

@@ -34,14 +34,14 @@ import org.consort.spi.Slab;
  * <p>The host detects failures. It tells the protocol which members to suspect; the protocol must not suspect a member
  * because it is silent.
  *
- * <p>{@link DurableProtocol}, {@link VotingProtocol} and {@link EngineProtocol} add optional abilities. A wrapper around
- * a protocol has to implement each of these interfaces that the protocol implements.
+ * <p>{@link DurableProtocol}, {@link VotingProtocol} and {@link EngineProtocol} add optional abilities. A wrapper
+ * around a protocol has to implement each of these interfaces that the protocol implements.
  */
 public interface Protocol {
 
     /**
-     * Starts the protocol. This is the first call, except for {@link EngineProtocol#prepare} and for a machine that recovers, see
-     * {@link DurableProtocol#resume}.
+     * Starts the protocol. This is the first call, except for {@link EngineProtocol#prepare} and for a machine that
+     * recovers, see {@link DurableProtocol#resume}.
      */
     void start(EpochStart start, long nowNanos);
 
@@ -57,8 +57,8 @@ public interface Protocol {
     }
 
     /**
-     * Orders another block of this member. Called only when {@link #canSubmit} is true. The protocol retains the slab for
-     * as long as it needs it. Regardless of view changes, it must eventually deliver the block or return it from
+     * Orders another block of this member. Called only when {@link #canSubmit} is true. The protocol retains the slab
+     * for as long as it needs it. Regardless of view changes, it must eventually deliver the block or return it from
      * {@link #stop}. A best-effort block is delivered at this member immediately, but {@link #stop} may still return
      * it.
      */
@@ -88,9 +88,9 @@ public interface Protocol {
 
     /**
      * Reports that a dead member took part in no decision that excluded this one; see
-     * {@link ProtocolContext#recordExclusion}. The group therefore cannot have continued elsewhere with its help. The host
-     * learns this when the dead member's node restarts with its files. The call follows {@link #crashed}, possibly much
-     * later.
+     * {@link ProtocolContext#recordExclusion}. The group therefore cannot have continued elsewhere with its help. The
+     * host learns this when the dead member's node restarts with its files. The call follows {@link #crashed}, possibly
+     * much later.
      */
     default void diedInContact(MemberId peer, long nowNanos) {}
 

@@ -3,15 +3,14 @@ package org.consort.spi.protocol;
 import org.consort.Provisional;
 import org.osgi.annotation.versioning.ProviderType;
 
-/**
- * The context of a {@link VotingProtocol}. Calls are on the group's thread.
- */
+/** The context of a {@link VotingProtocol}. Calls are on the group's thread. */
 @Provisional
 @ProviderType
 public interface VotingContext extends ProtocolContext {
 
     /**
-     * Reports the collected answers to a {@linkplain VotingProtocol#vote vote}. This member's host writes them to the log.
+     * Reports the collected answers to a {@linkplain VotingProtocol#vote vote}. This member's host writes them to the
+     * log.
      */
     void collected(Tally tally);
 }

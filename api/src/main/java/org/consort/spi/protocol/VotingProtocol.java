@@ -11,9 +11,9 @@ import org.consort.Provisional;
 public interface VotingProtocol extends Protocol {
 
     /**
-     * Adds this member's answer to a vote. Every member of the view is expected to
-     * answer. {@link VotingContext#collected} reports the collected answers at one member. A change of the view may
-     * lose a collection; the caller then asks again.
+     * Adds this member's answer to a vote. Every member of the view is expected to answer.
+     * {@link VotingContext#collected} reports the collected answers at one member. A change of the view may lose a
+     * collection; the caller then asks again.
      *
      * @param voteId identifies the vote
      * @param answer at most {@link Tally#ANSWER_LIMIT} bytes, copied; an empty one abstains, so that nobody waits for

@@ -4,9 +4,7 @@ import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.Provisional;
 
-/**
- * The parameters with which a group opens a channel.
- */
+/** The parameters with which a group opens a channel. */
 public final class ChannelRequest {
 
     /** Maximum size of {@link #group}, in bytes of UTF-8. */
@@ -20,7 +18,12 @@ public final class ChannelRequest {
 
     /** Creates an instance with these values. */
     @Provisional
-    public ChannelRequest(String group, MemberId self, int frameLimitBytes, long probeNanos, Optional<LinkAuthenticator> authenticator) {
+    public ChannelRequest(
+            String group,
+            MemberId self,
+            int frameLimitBytes,
+            long probeNanos,
+            Optional<LinkAuthenticator> authenticator) {
         this.group = group;
         this.self = self;
         this.frameLimitBytes = frameLimitBytes;

@@ -155,7 +155,8 @@ public final class DemoMember implements GroupListener {
     }
 
     private void change(String protocol) {
-        Outcome.of(group.admin().changeStack(ProtocolStack.of(protocol))).thenAccept(outcome -> link.send("stack " + outcome));
+        Outcome.of(group.admin().changeStack(ProtocolStack.of(protocol)))
+                .thenAccept(outcome -> link.send("stack " + outcome));
     }
 
     /**

@@ -54,7 +54,10 @@ record Module(String path, Path folder) {
 
     /** True for the modules that implement a layer behind the API: nobody compiles against them. */
     boolean isImplementation() {
-        return path.startsWith("protocols/") || path.startsWith("transports/") || path.startsWith("distribution/examples/") || isModel();
+        return path.startsWith("protocols/")
+                || path.startsWith("transports/")
+                || path.startsWith("distribution/examples/")
+                || isModel();
     }
 
     /** True for the libraries that are bundles of their own (ADR 59). */

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.consort.Provisional;
 
 /**
- * The types and members that later releases keep: all that are public or protected, and not {@link Provisional}. The text
- * of a signature is the same on every JDK.
+ * The types and members that later releases keep: all that are public or protected, and not {@link Provisional}. The
+ * text of a signature is the same on every JDK.
  */
 final class StableApi {
 
@@ -49,7 +49,10 @@ final class StableApi {
     }
 
     long methodCount() {
-        return types.stream().flatMap(StableApi::members).filter(Method.class::isInstance).count();
+        return types.stream()
+                .flatMap(StableApi::members)
+                .filter(Method.class::isInstance)
+                .count();
     }
 
     /** One line for each type, followed by an indented line for each of its members. */
@@ -66,17 +69,22 @@ final class StableApi {
     List<String> leaks() {
         List<String> leaks = new ArrayList<>();
         for (Class<?> type : types) {
-            unstable(Stream.concat(supertypes(type), bounds(type))).forEach(name -> leaks.add(type.getName() + " mentions " + name));
-            members(type).forEach(member -> unstable(mentioned(member))
-                    .forEach(name -> leaks.add(type.getName() + ": " + signature(member) + " mentions " + name)));
+            unstable(Stream.concat(supertypes(type), bounds(type)))
+                    .forEach(name -> leaks.add(type.getName() + " mentions " + name));
+            members(type)
+                    .forEach(member -> unstable(mentioned(member))
+                            .forEach(name ->
+                                    leaks.add(type.getName() + ": " + signature(member) + " mentions " + name)));
         }
         return leaks;
     }
 
     private Stream<String> unstable(Stream<Type> mentioned) {
-        return mentioned.flatMap(type -> Stream.of(type.getTypeName().split("[^\\w.$]+")))
+        return mentioned
+                .flatMap(type -> Stream.of(type.getTypeName().split("[^\\w.$]+")))
                 .filter(name -> name.startsWith("org.consort."))
-                .filter(name -> types.stream().noneMatch(stable -> stable.getName().equals(name)))
+                .filter(name ->
+                        types.stream().noneMatch(stable -> stable.getName().equals(name)))
                 .distinct();
     }
 
@@ -90,8 +98,10 @@ final class StableApi {
     /** Whether every object has this method, or every enum. */
     private static boolean isImplied(Member member) {
         return member instanceof Method method
-                && (List.of("equals(Object)", "hashCode()", "toString()").contains(method.getName() + parameters(method))
-                        || method.getDeclaringClass().isEnum() && method.getName().matches("values|valueOf"));
+                && (List.of("equals(Object)", "hashCode()", "toString()")
+                                .contains(method.getName() + parameters(method))
+                        || method.getDeclaringClass().isEnum()
+                                && method.getName().matches("values|valueOf"));
     }
 
     private static Stream<Type> mentioned(Member member) {
@@ -101,7 +111,8 @@ final class StableApi {
         Executable executable = (Executable) member;
         Type[] result = member instanceof Method method ? new Type[] {method.getGenericReturnType()} : new Type[0];
         return Stream.concat(
-                Stream.of(result, executable.getGenericParameterTypes(), executable.getGenericExceptionTypes()).flatMap(Stream::of),
+                Stream.of(result, executable.getGenericParameterTypes(), executable.getGenericExceptionTypes())
+                        .flatMap(Stream::of),
                 bounds(executable));
     }
 
@@ -110,7 +121,8 @@ final class StableApi {
     }
 
     private static Stream<Type> supertypes(Class<?> type) {
-        Stream<Type> superclass = type.isEnum() || type.isRecord() ? Stream.empty() : Stream.ofNullable(type.getGenericSuperclass());
+        Stream<Type> superclass =
+                type.isEnum() || type.isRecord() ? Stream.empty() : Stream.ofNullable(type.getGenericSuperclass());
         return Stream.concat(superclass, Stream.of(type.getGenericInterfaces())).filter(each -> each != Object.class);
     }
 
@@ -118,7 +130,10 @@ final class StableApi {
         String components = type.isRecord()
                 ? "(" + names(Stream.of(type.getRecordComponents()).map(RecordComponent::getGenericType)) + ")"
                 : "";
-        return words(kind(type), type.getCanonicalName() + variables(type) + components, clause("extends", supertypes(type)));
+        return words(
+                kind(type),
+                type.getCanonicalName() + variables(type) + components,
+                clause("extends", supertypes(type)));
     }
 
     private static String kind(Class<?> type) {
@@ -142,7 +157,12 @@ final class StableApi {
         Executable executable = (Executable) member;
         String thrown = clause("throws", Stream.of(executable.getGenericExceptionTypes()));
         return member instanceof Method method
-                ? words(method.getName() + parameters(method) + ":", modifiers, variables(method), name(method.getGenericReturnType()), thrown)
+                ? words(
+                        method.getName() + parameters(method) + ":",
+                        modifiers,
+                        variables(method),
+                        name(method.getGenericReturnType()),
+                        thrown)
                 : words("new" + parameters(executable), modifiers, variables(executable), thrown);
     }
 
@@ -153,7 +173,9 @@ final class StableApi {
 
     private static String variables(GenericDeclaration declaration) {
         String variables = Stream.of(declaration.getTypeParameters())
-                .map(variable -> words(variable.getName(), clause("extends", Stream.of(variable.getBounds()).filter(bound -> bound != Object.class))))
+                .map(variable -> words(
+                        variable.getName(),
+                        clause("extends", Stream.of(variable.getBounds()).filter(bound -> bound != Object.class))))
                 .collect(Collectors.joining(", "));
         return variables.isEmpty() ? "" : "<" + variables + ">";
     }

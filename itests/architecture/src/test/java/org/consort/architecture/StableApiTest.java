@@ -31,7 +31,8 @@ class StableApiTest {
     void at_most_200_types_are_stable() {
         assertTrue(
                 api.typeCount() <= TYPE_LIMIT,
-                api.typeCount() + " types are stable, and the limit is " + TYPE_LIMIT + ": mark new types @Provisional");
+                api.typeCount() + " types are stable, and the limit is " + TYPE_LIMIT
+                        + ": mark new types @Provisional");
     }
 
     @Test
@@ -75,15 +76,19 @@ class StableApiTest {
     @ParameterizedTest
     @ValueSource(strings = {"org.consort.internal", "org.consort.internal.osgi"})
     void an_internal_package_is_exported_to_each_named_module_that_uses_it(String internal) {
-        Matcher export = Pattern.compile("exports " + internal + " to([^;]+);").matcher(Repository.text(Repository.root().resolve(Module.API).resolve(DESCRIPTOR)));
+        Matcher export = Pattern.compile("exports " + internal + " to([^;]+);")
+                .matcher(Repository.text(Repository.root().resolve(Module.API).resolve(DESCRIPTOR)));
         assertTrue(export.find(), "the export of " + internal + " is not qualified");
         List<String> targets = List.of(export.group(1).strip().split(",\\s*"));
         Pattern use = Pattern.compile("import (static )?" + internal + "\\.[A-Z]");
 
-        for (Module module : Repository.modules(each -> !each.path().equals(Module.API) && Files.exists(each.folder().resolve(DESCRIPTOR)))) {
-            String name = Repository.text(module.folder().resolve(DESCRIPTOR)).replaceFirst("(?s).*module ([\\w.]+) \\{.*", "$1");
+        for (Module module : Repository.modules(each ->
+                !each.path().equals(Module.API) && Files.exists(each.folder().resolve(DESCRIPTOR)))) {
+            String name = Repository.text(module.folder().resolve(DESCRIPTOR))
+                    .replaceFirst("(?s).*module ([\\w.]+) \\{.*", "$1");
             boolean usesIt = module.mainSources().stream().map(Repository::text).anyMatch(use.asPredicate());
-            assertTrue(!usesIt || targets.contains(name), "export " + internal + " to " + name + " in api/" + DESCRIPTOR);
+            assertTrue(
+                    !usesIt || targets.contains(name), "export " + internal + " to " + name + " in api/" + DESCRIPTOR);
         }
     }
 
@@ -111,11 +116,15 @@ class StableApiTest {
     /** The top-level types of the exported packages of the API and the objects, except for the internal packages. */
     private static List<Class<?>> exportedTypes() {
         List<Class<?>> types = new ArrayList<>();
-        for (Module module : Repository.modules(each -> List.of(Module.API, Module.OBJECTS).contains(each.path()))) {
+        for (Module module :
+                Repository.modules(each -> List.of(Module.API, Module.OBJECTS).contains(each.path()))) {
             for (Path source : module.mainSources()) {
                 Path packageInfo = source.resolveSibling("package-info.java");
-                String name = module.packageOf(source) + "." + source.getFileName().toString().replace(".java", "");
-                if (!source.equals(packageInfo) && Repository.text(packageInfo).contains("\n@Export") && !name.startsWith("org.consort.internal.")) {
+                String name = module.packageOf(source) + "."
+                        + source.getFileName().toString().replace(".java", "");
+                if (!source.equals(packageInfo)
+                        && Repository.text(packageInfo).contains("\n@Export")
+                        && !name.startsWith("org.consort.internal.")) {
                     types.add(load(name));
                 }
             }
@@ -127,7 +136,8 @@ class StableApiTest {
         try {
             return Class.forName(name, false, StableApiTest.class.getClassLoader());
         } catch (ClassNotFoundException e) {
-            throw new IllegalStateException(name + " is not compiled: run the build from the root of the repository", e);
+            throw new IllegalStateException(
+                    name + " is not compiled: run the build from the root of the repository", e);
         }
     }
 }

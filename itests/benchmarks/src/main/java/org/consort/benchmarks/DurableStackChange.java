@@ -102,7 +102,8 @@ public final class DurableStackChange {
 
     private Cost change() {
         Map<File, Long> before = files("m0");
-        CompletableFuture<?> changed = group.admin().changeStack(group.stack().with("window.bytes", "" + ++windowBytes));
+        CompletableFuture<?> changed =
+                group.admin().changeStack(group.stack().with("window.bytes", "" + ++windowBytes));
         long pauseNanos = 0;
         for (long end = System.nanoTime() + SETTLE_NANOS; !changed.isDone() || System.nanoTime() < end; ) {
             long begin = System.nanoTime();

@@ -169,7 +169,8 @@ class TransportMigrationTest {
         String seed = groups.get(0).view().member("a").orElseThrow().addresses().get("tcp");
         ProtocolStack to = ProtocolStack.of("ring").over("fast");
         assertInstanceOf(
-                Outcome.Done.class, Outcome.of(groups.get(1).admin().changeStack(to)).get(30, TimeUnit.SECONDS));
+                Outcome.Done.class,
+                Outcome.of(groups.get(1).admin().changeStack(to)).get(30, TimeUnit.SECONDS));
         Group d = start("d", seed);
         d.joined().get(30, TimeUnit.SECONDS);
         assertEquals(to, d.stack());

@@ -176,7 +176,9 @@ class FrozenFilesTest {
             Group group = join(node);
             group.joined().join();
             // The log and the backup then span two epochs.
-            group.admin().changeStack(group.stack().with("window.bytes", "65536")).join();
+            group.admin()
+                    .changeStack(group.stack().with("window.bytes", "65536"))
+                    .join();
             write(group, "entries");
         }
         try (Disk disk = new JvmDisk(log);

@@ -71,7 +71,10 @@ class MessagingTest {
             workers.add(threads.submit(() -> reduce(group)));
         }
         for (String transport : List.of("aeron", "tcp", "aeron", "tcp")) {
-            groups.get(0).admin().changeStack(ProtocolStack.of("ring").over(transport)).get();
+            groups.get(0)
+                    .admin()
+                    .changeStack(ProtocolStack.of("ring").over(transport))
+                    .get();
             long before = rounds.get();
             Await.until(
                     "progress over " + transport,

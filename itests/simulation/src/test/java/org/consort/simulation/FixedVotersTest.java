@@ -223,7 +223,8 @@ class FixedVotersTest {
                 .expect(
                         "a",
                         "no result yet",
-                        group -> group.admin().changeStack(quorum.with("storage", "durable"))
+                        group -> group.admin()
+                                .changeStack(quorum.with("storage", "durable"))
                                 .thenAccept(change::complete),
                         outcome -> !outcome.isDone())
                 .serves("a")

@@ -289,7 +289,8 @@ class FullLinkTest {
 
         void confirm() {
             group.readPoint();
-            group.spi().sinceConfirmed()
+            group.spi()
+                    .sinceConfirmed()
                     .ifPresent(time -> longestSilenceMillis = Math.max(longestSilenceMillis, time.toMillis()));
             later(100, this::confirm);
         }

@@ -53,7 +53,8 @@ final class ModuleTasks {
                 run.tell(machine.name() + " asks for " + next);
                 machine.group().ifPresent(group -> {
                     CompletableFuture<Object> answered = new CompletableFuture<>();
-                    machine.execute(() -> Outcome.of(group.admin().changeStack(next)).thenAccept(answered::complete));
+                    machine.execute(
+                            () -> Outcome.of(group.admin().changeStack(next)).thenAccept(answered::complete));
                     requests.add(() -> answered.isDone() || !machine.group().equals(Optional.of(group)));
                 });
             } else {

@@ -440,7 +440,8 @@ final class OperatorRun {
         pass(500);
         ProtocolStack same = stack;
         tell("forced: "
-                + ask(asked, group -> group.admin().changeStack(same, Force.IF_BLOCKED)).orThrow());
+                + ask(asked, group -> group.admin().changeStack(same, Force.IF_BLOCKED))
+                        .orThrow());
         await(
                 "the forced group serves",
                 () -> remaining.stream().anyMatch(each -> group(each).state() == Group.State.ACTIVE));
@@ -666,8 +667,8 @@ final class OperatorRun {
     private void kill(SimMachine machine, boolean losesPower) {
         all.forEach(rules::observe);
         processes.merge(machine, 1L, Long::sum);
-        boolean hasState = machine.group().stream()
-                .anyMatch(group -> group.status().view().isPresent());
+        boolean hasState =
+                machine.group().stream().anyMatch(group -> group.status().view().isPresent());
         machine.kill(losesPower);
         if (hasState && !isDurable() && !machine.hasVoterDisk()) {
             crashedWithEmptyDisk.add(machine);
@@ -785,7 +786,8 @@ final class OperatorRun {
         if (blocked.isEmpty()) {
             return;
         }
-        tell(names(List.copyOf(crashedWithEmptyDisk)) + " have no log: forced at " + blocked.get().name());
+        tell(names(List.copyOf(crashedWithEmptyDisk)) + " have no log: forced at "
+                + blocked.get().name());
         if (!ask(blocked.get(), group -> group.admin().changeStack(DURABLE, Force.IF_BLOCKED))
                 .isDone()) {
             return;

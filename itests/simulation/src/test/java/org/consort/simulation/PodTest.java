@@ -123,7 +123,8 @@ class PodTest {
                 group("a").stateDetail().contains("the Actuator endpoint"),
                 group("a").stateDetail());
 
-        ask("a", group -> group.admin().changeStack(group.stack(), Force.IF_BLOCKED)).orThrow();
+        ask("a", group -> group.admin().changeStack(group.stack(), Force.IF_BLOCKED))
+                .orThrow();
         pass(10);
         assertTogether("a", "d", "e");
         assertEquals(

@@ -116,7 +116,10 @@ class StackChangeTest {
                 public void bootstrapped(VirtualClock clock) {
                     Group group = nodes.get("b").group();
                     nodes.get("b")
-                            .after(millis, () -> group.admin().changeStack(group.stack().with("resilience", "2")));
+                            .after(
+                                    millis,
+                                    () -> group.admin()
+                                            .changeStack(group.stack().with("resilience", "2")));
                 }
             };
             ClusterSim.runOnce(plan, schedule, Trace.none(), editor).orThrow("delay " + delay);

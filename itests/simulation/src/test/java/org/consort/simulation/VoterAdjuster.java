@@ -36,7 +36,9 @@ final class VoterAdjuster {
         if (!voters.equals(wanted) && !isChangingVoters) {
             isChangingVoters = true;
             clock.after(300 * VirtualClock.MILLI, () -> isChangingVoters = false);
-            roster.get(0).execute(() -> group.admin().changeVoters(namesOutside(voters, wanted), namesOutside(wanted, voters)));
+            roster.get(0)
+                    .execute(() ->
+                            group.admin().changeVoters(namesOutside(voters, wanted), namesOutside(wanted, voters)));
         }
         return voters.equals(wanted);
     }

@@ -25,8 +25,9 @@ class ConfiguredTlsTest {
     }
 
     private Outcome<StackChangeResult> moveTo(String transport) {
-        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(
-                cluster.group("a").admin().changeStack(ProtocolStack.of("sequencer").over(transport)));
+        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(cluster.group("a")
+                .admin()
+                .changeStack(ProtocolStack.of("sequencer").over(transport)));
         cluster.network.await("an outcome", outcome::isDone);
         return outcome.join();
     }

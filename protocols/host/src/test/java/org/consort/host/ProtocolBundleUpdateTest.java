@@ -126,8 +126,9 @@ class ProtocolBundleUpdateTest {
         assertTrue(cluster.replaced(begin("b")));
         assertTrue(bring("b"));
 
-        CompletableFuture<Outcome<StackChangeResult>> changed = Outcome.of(
-                cluster.group("b").admin().changeStack(ProtocolStack.of("sequencer").with("window", "3")));
+        CompletableFuture<Outcome<StackChangeResult>> changed = Outcome.of(cluster.group("b")
+                .admin()
+                .changeStack(ProtocolStack.of("sequencer").with("window", "3")));
         cluster.network.await("an outcome", changed::isDone);
 
         assertInstanceOf(Outcome.Done.class, changed.join());
@@ -138,8 +139,9 @@ class ProtocolBundleUpdateTest {
     @Test
     void a_protocol_that_vanishes_between_the_vote_for_it_and_its_epoch_is_waited_for() {
         cluster.startAll("a", "b");
-        CompletableFuture<Outcome<StackChangeResult>> changed = Outcome.of(
-                cluster.group("a").admin().changeStack(ProtocolStack.of("sequencer").with("window", "3")));
+        CompletableFuture<Outcome<StackChangeResult>> changed = Outcome.of(cluster.group("a")
+                .admin()
+                .changeStack(ProtocolStack.of("sequencer").with("window", "3")));
         LocalMember local = ((HostedGroup) cluster.group("b")).local().orElseThrow();
         cluster.network.await("b's vote", () -> local.state().vote().pending().isPresent());
         assertFalse(changed.isDone());

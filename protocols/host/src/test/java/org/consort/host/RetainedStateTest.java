@@ -40,7 +40,8 @@ class RetainedStateTest {
         assertTrue(b.stateDetail().matches(".*Bring the missing nodes back.*--force.*"), b.stateDetail());
         assertTrue(((HostedGroup) b).hasLastCopy());
 
-        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.admin().changeStack(b.stack(), Force.IF_BLOCKED));
+        CompletableFuture<Outcome<StackChangeResult>> outcome =
+                Outcome.of(b.admin().changeStack(b.stack(), Force.IF_BLOCKED));
         cluster.network.await("an outcome", outcome::isDone);
         assertTrue(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
         cluster.awaitTogether("b");
@@ -248,7 +249,8 @@ class RetainedStateTest {
 
     private static void force(TestCluster cluster, String name, Force how) {
         Group group = cluster.group(name);
-        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(group.admin().changeStack(group.stack(), how));
+        CompletableFuture<Outcome<StackChangeResult>> outcome =
+                Outcome.of(group.admin().changeStack(group.stack(), how));
         cluster.network.await("an outcome", outcome::isDone);
         assertTrue(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
     }

@@ -72,7 +72,8 @@ class StackChangeTest {
             outcomes.add(cluster.history(at).add(at + i));
             if (i % 200 == 100) {
                 changes.add(Outcome.of(cluster.group(at)
-                        .admin().changeStack(ProtocolStack.of("sequencer").with("window", String.valueOf(2 + i)))));
+                        .admin()
+                        .changeStack(ProtocolStack.of("sequencer").with("window", String.valueOf(2 + i)))));
             }
             cluster.network.run(1);
         }
@@ -231,7 +232,8 @@ class StackChangeTest {
             cluster.history("c").add("more");
             cluster.network.run(100);
         }
-        CompletableFuture<Outcome<StackChangeResult>> hangs = Outcome.of(c.admin().changeStack(NARROW));
+        CompletableFuture<Outcome<StackChangeResult>> hangs =
+                Outcome.of(c.admin().changeStack(NARROW));
         cluster.network.await("a report", () -> c.state() == Group.State.BLOCKED);
 
         assertTrue(
@@ -255,7 +257,8 @@ class StackChangeTest {
     @Test
     void who_is_in_no_view_is_told_so() {
         Group b = cluster.start("b");
-        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.admin().changeStack(NARROW));
+        CompletableFuture<Outcome<StackChangeResult>> outcome =
+                Outcome.of(b.admin().changeStack(NARROW));
         cluster.network.await("an outcome", outcome::isDone);
         assertInstanceOf(Outcome.NotExecuted.class, outcome.join());
     }

@@ -56,7 +56,11 @@ final class ViewChangeSender {
     }
 
     void running(int to, long round, long covered) {
-        send(to, wire.begin(context.newFrame(), MessageKind.RUNNING).putLong(round).putLong(covered));
+        send(
+                to,
+                wire.begin(context.newFrame(), MessageKind.RUNNING)
+                        .putLong(round)
+                        .putLong(covered));
     }
 
     void flush(int to, Ballot ballot) {

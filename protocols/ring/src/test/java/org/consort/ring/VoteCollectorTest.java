@@ -34,7 +34,9 @@ class VoteCollectorTest {
             }
             boolean entered = body.get(0) == MessageKind.HELLO && body.get(9) == 2;
             if (entered && asked.add(from.name())) {
-                sim.call(from.name(), machine -> ((VotingProtocol) machine).vote(BALLOT, ByteBuffer.wrap(new byte[] {1})));
+                sim.call(
+                        from.name(),
+                        machine -> ((VotingProtocol) machine).vote(BALLOT, ByteBuffer.wrap(new byte[] {1})));
             }
         });
         sim.inject(new Fault.Join("d"));

@@ -65,7 +65,8 @@ final class PastViews {
     }
 
     private void sendDecision(MemberId to, Ending ending) {
-        Frame frame = new FrameHeader(MessageKind.INSTALL, ending.timeline(), ending.number()).write(context.newFrame());
+        Frame frame =
+                new FrameHeader(MessageKind.INSTALL, ending.timeline(), ending.number()).write(context.newFrame());
         ending.next().write(frame);
         context.send(to, frame);
     }

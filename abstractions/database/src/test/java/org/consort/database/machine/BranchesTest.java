@@ -248,8 +248,8 @@ class BranchesTest {
                         .rows());
         assertEquals(
                 Optional.of(DatabaseError.LIMIT),
-                cluster.settled(Outcome.of(ExtendedDatabase.of(database).submitLarge(
-                                scans.delete(T, KeyRange.all()).build())))
+                cluster.settled(Outcome.of(ExtendedDatabase.of(database)
+                                .submitLarge(scans.delete(T, KeyRange.all()).build())))
                         .rejection());
     }
 

@@ -43,7 +43,8 @@ final class SnapshotStream extends OutputStream {
             access.checkRoot();
             SnapshotStream out = new SnapshotStream(call, store);
             call.await(
-                    Outcome.of(store.isOperator(access) ? store.group().admin().backup(out) : backUpOwnTable(store, out)),
+                    Outcome.of(
+                            store.isOperator(access) ? store.group().admin().backup(out) : backUpOwnTable(store, out)),
                     outcome -> call.close(
                             outcome instanceof Outcome.Failure<?> failure
                                     ? Status.FAILED_PRECONDITION.withDescription("consort: " + failure.detail())
@@ -55,7 +56,8 @@ final class SnapshotStream extends OutputStream {
     private static CompletableFuture<Receipt> backUpOwnTable(Store store, OutputStream out) {
         checkNoOtherTable(store);
         return store.group()
-                .admin().backup(out, "database", Set.of(store.table(), Store.AUTH + "/" + store.table(), Store.MEMBERS));
+                .admin()
+                .backup(out, "database", Set.of(store.table(), Store.AUTH + "/" + store.table(), Store.MEMBERS));
     }
 
     /** A restore would lose them. */

@@ -238,7 +238,8 @@ class BackupCommandsTest {
     void an_export_includes_the_entries_of_all_epochs_since_the_snapshot_with_their_receipts() {
         List<Receipt> receipts = new ArrayList<>();
         for (int change = 0; change < 2; change++) {
-            group.admin().changeStack(group.stack().with("window.bytes", String.valueOf(65_536 + change)))
+            group.admin()
+                    .changeStack(group.stack().with("window.bytes", String.valueOf(65_536 + change)))
                     .join();
             receipts.add(group.submit(ByteBuffer.allocate(1), "id" + change).join());
         }

@@ -117,8 +117,8 @@ final class GroupHandlers {
                         .load(Route.Load.LOCAL),
                 Route.get(
                                 "/v1/groups/{group}/security",
-                                request -> ApiResponse.of(
-                                        GroupJson.security(request.group().admin().security())))
+                                request -> ApiResponse.of(GroupJson.security(
+                                        request.group().admin().security())))
                         .load(Route.Load.LOCAL),
                 Route.get("/v1/groups/{group}/members", GroupHandlers::members).load(Route.Load.LOCAL),
                 Route.get(

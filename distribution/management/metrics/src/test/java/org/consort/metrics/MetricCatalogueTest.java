@@ -107,8 +107,8 @@ class MetricCatalogueTest {
 
     @Test
     void a_change_of_the_protocol_keeps_the_series_and_counts_its_pause() throws Exception {
-        Outcome<StackChangeResult> outcome =
-                Outcome.of(single.group.admin().changeStack(ProtocolStack.of("ring"))).get(60, TimeUnit.SECONDS);
+        Outcome<StackChangeResult> outcome = Outcome.of(single.group.admin().changeStack(ProtocolStack.of("ring")))
+                .get(60, TimeUnit.SECONDS);
         assertTrue(outcome instanceof Outcome.Done, outcome.toString());
         AWAIT.until("the pause is known", () -> 1 == value("consort_stack_pause_seconds_count", GROUP));
         assertEquals(1, value("consort_stack_changes_total", GROUP));

@@ -68,8 +68,8 @@ public final class FaultyProtocol implements BundleActivator {
                 }
                 return !stalled.get() && real.canSubmit();
             };
-            return (Protocol)
-                    Proxy.newProxyInstance(Protocol.class.getClassLoader(), real.getClass().getInterfaces(), faults);
+            return (Protocol) Proxy.newProxyInstance(
+                    Protocol.class.getClassLoader(), real.getClass().getInterfaces(), faults);
         }
     }
 }

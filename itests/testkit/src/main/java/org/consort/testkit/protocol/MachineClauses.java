@@ -256,8 +256,10 @@ abstract class MachineClauses extends ProtocolSuite {
         for (String name : List.of("a", "b", "c", "d")) {
             sim.call(
                     name,
-                    (Protocol machine) ->
-                            collects.put(name, machine instanceof VotingProtocol voting && voting.vote(9, ByteBuffer.wrap(new byte[] {(byte) name.charAt(0)}))));
+                    (Protocol machine) -> collects.put(
+                            name,
+                            machine instanceof VotingProtocol voting
+                                    && voting.vote(9, ByteBuffer.wrap(new byte[] {(byte) name.charAt(0)}))));
         }
         run(sim, 300);
         if (collects.containsValue(true)) {

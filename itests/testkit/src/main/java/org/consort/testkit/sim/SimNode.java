@@ -208,7 +208,8 @@ final class SimNode {
                 return;
             }
             boolean replaces = group.status().voters().stream().anyMatch(voter -> self.contains(voter.name()));
-            Outcome.of(group.admin().changeVoters(replaces ? self : Set.of(), self)).thenRun(() -> isAskingForVote = false);
+            Outcome.of(group.admin().changeVoters(replaces ? self : Set.of(), self))
+                    .thenRun(() -> isAskingForVote = false);
         });
     }
 

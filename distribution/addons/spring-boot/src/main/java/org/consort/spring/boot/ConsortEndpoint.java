@@ -72,8 +72,8 @@ public class ConsortEndpoint {
     }
 
     /**
-     * {@linkplain org.consort.GroupAdmin#changeStack(ProtocolStack, Force) Forces} a blocked group to continue with the instances in
-     * reach. What only the others have is lost.
+     * {@linkplain org.consort.GroupAdmin#changeStack(ProtocolStack, Force) Forces} a blocked group to continue with the
+     * instances in reach. What only the others have is lost.
      *
      * @param force must be true. A request without a body could come from a form of another web site
      */
@@ -93,8 +93,8 @@ public class ConsortEndpoint {
     }
 
     /**
-     * {@linkplain org.consort.GroupAdmin#changeVoters Changes the voters} of a durable group, and returns their names. To give a vote to
-     * a voter's new disk, name the voter in both parameters.
+     * {@linkplain org.consort.GroupAdmin#changeVoters Changes the voters} of a durable group, and returns their names.
+     * To give a vote to a voter's new disk, name the voter in both parameters.
      *
      * @param list must be {@code voters}
      * @param remove names of voters, separated by commas

@@ -43,7 +43,8 @@ public final class RecoveryNotes {
      * drawn at random.
      */
     public void noteTimeline(long timeline, long incarnation) {
-        boolean isPlausible = Timelines.startMillis(timeline) - Timelines.startMillis(incarnation) < TimeUnit.DAYS.toMillis(30);
+        boolean isPlausible =
+                Timelines.startMillis(timeline) - Timelines.startMillis(incarnation) < TimeUnit.DAYS.toMillis(30);
         lastTimeline = isPlausible ? timeline : 0;
     }
 

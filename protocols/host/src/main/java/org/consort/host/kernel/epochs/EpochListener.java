@@ -12,7 +12,6 @@ import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.BypassContext;
-import org.consort.spi.protocol.DurableContext;
 import org.consort.spi.protocol.EngineContext;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;

@@ -30,7 +30,6 @@ import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EngineProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VoterSet;
@@ -343,7 +342,8 @@ public final class Epochs {
     /**
      * Creates the instance of the next epoch, idle: any failure then occurs before anything has changed.
      *
-     * @return false if the instance is not {@linkplain EngineProtocol#prepare ready} yet; call again with the same stack
+     * @return false if the instance is not {@linkplain EngineProtocol#prepare ready} yet; call again with the same
+     *     stack
      * @throws IOException if it never will be
      */
     public boolean prepare(ResolvedStack stack, View view, long nowNanos) throws IOException {
@@ -355,7 +355,9 @@ public final class Epochs {
             prepared = next;
             prepareDeadlineNanos = nowNanos + TimeUnit.SECONDS.toNanos(PREPARE_SECONDS);
         }
-        boolean isReady = stack.factory().isDeterministic() || !(next.protocol() instanceof EngineProtocol engine) || engine.prepare();
+        boolean isReady = stack.factory().isDeterministic()
+                || !(next.protocol() instanceof EngineProtocol engine)
+                || engine.prepare();
         if (!isReady && nowNanos >= prepareDeadlineNanos) {
             throw new IOException("it was not ready within " + PREPARE_SECONDS + " s");
         }

@@ -55,8 +55,8 @@ public final class Lineage {
     }
 
     /**
-     * The latest time at which the group was bootstrapped or {@linkplain Timelines#restartsAfter restarted}. Revisions and
-     * fencing tokens continue from it.
+     * The latest time at which the group was bootstrapped or {@linkplain Timelines#restartsAfter restarted}. Revisions
+     * and fencing tokens continue from it.
      */
     public long restartMillis() {
         return restartMillis;

@@ -73,7 +73,8 @@ public final class VoteAnswers implements MembershipListener {
     public void flush() {
         while (!unsent.isEmpty() && context.isServing()) {
             Map.Entry<Long, byte[]> answer = unsent.remove();
-            boolean collects = epochs.protocolOrNull() instanceof VotingProtocol voting && voting.vote(answer.getKey(), ByteBuffer.wrap(answer.getValue()));
+            boolean collects = epochs.protocolOrNull() instanceof VotingProtocol voting
+                    && voting.vote(answer.getKey(), ByteBuffer.wrap(answer.getValue()));
             if (!collects && answer.getValue().length > 0) {
                 submitOwn(answer.getKey(), answer.getValue());
             }

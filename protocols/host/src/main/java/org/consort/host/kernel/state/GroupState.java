@@ -335,9 +335,7 @@ public final class GroupState implements GroupSnapshot.Source {
      */
     public long newTimeline(boolean isAutomatic) {
         long drawn = context.environment().timeBasedId();
-        return isAutomatic
-                ? Timelines.sibling(view().timeline(), drawn)
-                : Timelines.forced(view().timeline(), drawn);
+        return isAutomatic ? Timelines.sibling(view().timeline(), drawn) : Timelines.forced(view().timeline(), drawn);
     }
 
     /** The next view, with this member alone, on the given timeline. */

@@ -11,8 +11,8 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.feature.FeatureCodec;
 
 /**
- * The {@linkplain org.consort.spi.GroupSpi#sign signatures} of one version of a feature. They prove that a node with a secret has
- * submitted it. They cover its document, and the digests of its jars.
+ * The {@linkplain org.consort.spi.GroupSpi#sign signatures} of one version of a feature. They prove that a node with a
+ * secret has submitted it. They cover its document, and the digests of its jars.
  */
 record Signatures(List<String> values) {
 

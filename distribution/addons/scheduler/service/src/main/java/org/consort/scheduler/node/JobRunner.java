@@ -339,7 +339,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             Optional<Job> next = switch (absences.of(attempt.member(), attempt.token(), view)) {
                 case EXPECTED -> Optional.empty();
                 case LOST -> Optional.of(JobLifecycle.orphaned(job, JobTable.now()));
-                case MISSING -> JobLifecycle.missed(job, JobTable.now()).filter(any -> group.spi().isOperator(name));
+                case MISSING ->
+                    JobLifecycle.missed(job, JobTable.now())
+                            .filter(any -> group.spi().isOperator(name));
             };
             next.ifPresent(end -> change(running, end, Optional.empty()));
         } else if (slot == null) {
@@ -507,7 +509,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private boolean mayRun(VersionedJob queued, Member self, Offers offers) {
         JobSpec spec = queued.job().spec();
         return spec.target().allows(self)
-                && (spec.checkpoint().isEmpty() || spec.ranks() > 1 || group.spi().isOperator(name))
+                && (spec.checkpoint().isEmpty()
+                        || spec.ranks() > 1
+                        || group.spi().isOperator(name))
                 && isAuthorized(queued, group.view())
                 && isTrusted(queued)
                 && !declines.declines(spec, progress.needs(queued.job()))

@@ -24,10 +24,10 @@ import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.ByteWriter;
 
 /**
- * The {@linkplain org.consort.spi.GroupSpi#sign signatures} of the rows that have the digest of a job or of an archive. They prove that a
- * node with a secret has written the digest. The writer of a row can't prove that, because a stranger can forge the
- * whole state of a group that accepts the level {@code none}. The signatures are in a row of their own, so that any
- * member can renew them. Thread-safe.
+ * The {@linkplain org.consort.spi.GroupSpi#sign signatures} of the rows that have the digest of a job or of an archive.
+ * They prove that a node with a secret has written the digest. The writer of a row can't prove that, because a stranger
+ * can forge the whole state of a group that accepts the level {@code none}. The signatures are in a row of their own,
+ * so that any member can renew them. Thread-safe.
  */
 final class SignatureRows {
 
@@ -164,11 +164,12 @@ final class SignatureRows {
     }
 
     private List<String> own(Key row, ByteBuffer digest) {
-        return group.spi().sign(new ByteWriter()
-                .putText(SUBMISSIONS)
-                .putText(row.toString())
-                .putRaw(digest)
-                .toBytes());
+        return group.spi()
+                .sign(new ByteWriter()
+                        .putText(SUBMISSIONS)
+                        .putText(row.toString())
+                        .putRaw(digest)
+                        .toBytes());
     }
 
     private static byte[] encode(List<String> signatures) {
