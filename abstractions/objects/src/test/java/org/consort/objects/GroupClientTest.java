@@ -1,6 +1,9 @@
 package org.consort.objects;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import java.io.OutputStream;
+import org.consort.GroupAdmin;
+import org.consort.database.ExtendedDatabase;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.Model;
@@ -204,6 +207,33 @@ class GroupClientTest {
         assertTrue(Caller.next(events).startsWith("Unknown"));
         others.create("after").join();
         Caller.awaitLocks(group, 0);
+    }
+
+    @Test
+    void the_admin_of_a_closed_client_refuses_requests() {
+        GroupClient client = new GroupClient(consort.group("a"), "bundle shop");
+        GroupAdmin admin = client.group().admin();
+        admin.backup(OutputStream.nullOutputStream()).join();
+        client.close().join();
+
+        assertInstanceOf(
+                Outcome.NotExecuted.class,
+                Outcome.of(admin.backup(OutputStream.nullOutputStream())).join());
+    }
+
+    @Test
+    void a_turn_ends_with_its_client() throws InterruptedException {
+        Group group = consort.group("a");
+        GroupClient client = new GroupClient(group, "bundle shop");
+        group.get(Database.class).create("t").join();
+        LockRequest request = LockRequest.exclusive("t", Key.of("k"));
+        LockHandle turn = ExtendedDatabase.of(client.group().get(Database.class))
+                .acquireTurn(request)
+                .join();
+        assertTrue(group.get(Database.class).isHeld(turn));
+        client.close().join();
+
+        Caller.awaitAt(group, () -> !group.get(Database.class).isHeld(turn));
     }
 
     @Test
