@@ -614,7 +614,8 @@ public final class CrashReports implements MembershipListener {
     public void announceEnd(boolean agreed, boolean isHandedOver) {
         CrashReport last = isHandedOver ? report() : markIfRetained(report());
         end = Optional.of(last);
-        if (!agreed) {
+        // Otherwise the next incarnation would announce the report on disk, which denies that state is retained.
+        if (!agreed || last.isRetained()) {
             context.notes().ended(last);
         }
         send(last, peers.members(), context.now());
