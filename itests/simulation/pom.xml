@@ -75,8 +75,8 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-processes</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import static org.consort.testkit.sim.VirtualClock.MILLI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,9 +23,12 @@ import org.consort.testkit.sim.SimMachine;
 import org.consort.testkit.sim.SimSite;
 import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Members send as much as their links allow, and nothing fails. Each also asks for read points, as a holder of a lock
@@ -327,6 +331,43 @@ class FullLinkTest {
         public String toString() {
             return sentBytes / 1000 + " KB sent, unconfirmed for " + longestSilenceMillis + " ms, writes take "
                     + medianWriteMillis() + " ms";
+        }
+    }
+
+    /** Links that have room for very few frames at a time. */
+    @Nested
+    class Scripted extends Scenarios {
+
+        @ParameterizedTest
+        @ValueSource(ints = {1, 2, 3})
+        void a_group_is_bootstrapped_and_carries_a_state_over_links_with_little_room(int room) {
+            cluster.setRoom(room);
+            cluster.startAll("a", "b");
+            String padding = "x".repeat(900);
+            for (int i = 0; i < 3_000; i++) {
+                cluster.history("a").add(i + padding);
+            }
+            cluster.start("c");
+            cluster.awaitTogether("a", "b", "c");
+            cluster.history("c").add("last");
+            cluster.await(
+                    "all entries everywhere",
+                    () -> cluster.groups.keySet().stream()
+                            .allMatch(n -> cluster.history(n).entries.size() == 3_001));
+
+            assertEquals(cluster.history("a").entries, cluster.history("b").entries);
+            assertEquals(cluster.history("a").entries, cluster.history("c").entries);
+        }
+
+        @Test
+        void a_dead_member_is_removed_and_comes_back_over_links_with_little_room() {
+            cluster.settings = cluster.settings.with("damping.ms", "50");
+            cluster.setRoom(1);
+            cluster.startAll("a", "b", "c");
+            cluster.kill("a");
+            cluster.awaitTogether("b", "c");
+            cluster.start("a");
+            cluster.awaitTogether("a", "b", "c");
         }
     }
 }

@@ -2,12 +2,18 @@ package org.consort.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.consort.Group;
 import org.consort.MemberId;
@@ -21,6 +27,7 @@ import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -89,5 +96,103 @@ class RejoinTest {
                 assertFalse(there.contains(text), text + " was rejected, seed " + seed);
             }
         });
+    }
+
+    /** What users hold, while incarnations come and go. */
+    @Nested
+    class Scripted extends Scenarios {
+
+        @Test
+        void a_model_is_there_at_once_and_stays_the_same_through_incarnations_and_after_the_last() {
+            Group c = cluster.start("c");
+            HistoryModel.NodeModel held = c.get(HistoryModel.NodeModel.class);
+            assertTrue(held.machines.isEmpty(), "no incarnation has started");
+            cluster.start("a");
+            cluster.start("b");
+            cluster.awaitTogether("a", "b", "c");
+
+            exclude("c");
+            assertSame(held, c.get(HistoryModel.NodeModel.class));
+            assertTrue(held.machines.get(0).stopped);
+            assertEquals(2, held.machines.size());
+
+            CompletableFuture<Void> left = c.leave();
+            cluster.await("gone", left::isDone);
+            assertSame(held, c.get(HistoryModel.NodeModel.class));
+            assertTrue(held.now().stopped);
+            assertRejected(held.now().add("after the last incarnation").join());
+        }
+
+        @Test
+        void a_machine_of_an_incarnation_that_is_over_does_nothing_any_more() {
+            cluster.startAll("a", "b", "c");
+            HistoryModel former = cluster.history("c");
+            exclude("c");
+            List<String> ran = new ArrayList<>();
+
+            former.context.execute(() -> ran.add("a task"));
+            former.context.callAfter(0, 7);
+            CompletableFuture<Outcome<ByteBuffer>> late = former.add("late");
+            cluster.run(1_000);
+
+            assertEquals(List.of(), ran);
+            assertEquals(List.of(), former.alarms);
+            assertRejected(late.join());
+            assertEquals(List.of(), cluster.history("a").entries);
+        }
+
+        @Test
+        void submissions_under_load_all_have_outcomes_that_are_true_after_a_rejoin() {
+            cluster.startAll("a", "b", "c");
+            List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
+            cluster.pause("c");
+            for (int i = 0; i < 400; i++) {
+                outcomes.add(cluster.history("c").add("c" + i));
+                cluster.run(5);
+                if (i == 200) {
+                    cluster.awaitTogether("a", "b");
+                    cluster.resume("c");
+                }
+            }
+            cluster.awaitTogether("a", "b", "c");
+            cluster.run(1_000);
+
+            assertTrue(outcomes.stream().allMatch(CompletableFuture::isDone), "an outcome is missing");
+            List<String> log = cluster.history("a").entries;
+            for (int i = 0; i < outcomes.size(); i++) {
+                Outcome<ByteBuffer> outcome = outcomes.get(i).join();
+                boolean isThere = log.contains("c" + i);
+                assertTrue(!(outcome instanceof Outcome.Done) || isThere, "c" + i + " is lost");
+                assertTrue(!(outcome instanceof Outcome.NotExecuted) || !isThere, "c" + i + " is there");
+            }
+            assertEquals(log, cluster.history("c").entries);
+        }
+
+        @Test
+        void a_model_that_refuses_its_settings_refuses_the_join_and_nothing_stays_behind() {
+            cluster.seeds("a");
+            var good = cluster.settings;
+            cluster.settings = good.with("history.colour", "red");
+            String why = assertThrows(IllegalArgumentException.class, () -> cluster.start("a"))
+                    .getMessage();
+
+            assertTrue(why.contains("history") && why.contains("colour"), why);
+            cluster.settings = good;
+            cluster.startAll("a");
+        }
+
+        private void exclude(String name) {
+            List<String> others = new ArrayList<>(List.of("a", "b", "c"));
+            others.remove(name);
+            cluster.pause(name);
+            cluster.awaitTogether(others.toArray(new String[0]));
+            cluster.resume(name);
+            cluster.awaitTogether("a", "b", "c");
+        }
+
+        private static void assertRejected(Outcome<ByteBuffer> outcome) {
+            Outcome.NotExecuted<?> rejected = assertInstanceOf(Outcome.NotExecuted.class, outcome);
+            assertEquals(Outcome.Reason.NOT_A_MEMBER, rejected.reason());
+        }
     }
 }

@@ -1,20 +1,38 @@
 package org.consort.simulation;
 
 import static org.consort.testkit.sim.Schedule.at;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.consort.Force;
+import org.consort.Group;
+import org.consort.Outcome;
+import org.consort.StackChangeResult;
 import org.consort.View;
+import org.consort.host.ConsortNode;
+import org.consort.host.HostInternals;
+import org.consort.host.base.wire.CrashReport;
+import org.consort.internal.FileTrees;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.NetworkConditions;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -132,5 +150,274 @@ class RetainedStateTest {
         assertTrue(!finalState.isEmpty() || hasOnlyOneHadIt, () -> "the state was lost: " + faults);
         assertTrue(finalState.stream().allMatch(one -> one.status() == Event.Status.SETTLED), finalState::toString);
         return result;
+    }
+
+    /**
+     * A node that was left out keeps the group's state until it has received it again, and nothing that only one side had
+     * is lost.
+     */
+    @Nested
+    class Scripted extends Scenarios {
+
+        /** The other machine never returns. An operator decides. */
+        @Test
+        void a_node_with_retained_state_can_be_forced_to_continue() {
+            cluster.seeds("a", "b");
+            cluster.keepsFiles = true;
+            cluster.startAll("a");
+            cluster.submit("a", "before");
+            Group b = cluster.start("b");
+            cluster.await("b has the state", () -> b.stateDetail().contains("waiting for a view"));
+            cluster.jvm("a").dropCrashReports();
+            cluster.kill("a");
+            cluster.await("b looks for others", () -> b.stateDetail().contains("--force"));
+            assertTrue(b.stateDetail().matches(".*Bring the missing nodes back.*--force.*"), b.stateDetail());
+            assertTrue(ConsortNode.hasLastCopy(b));
+
+            CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.admin().changeStack(b.stack(), Force.IF_BLOCKED));
+            cluster.await("an outcome", outcome::isDone);
+            assertTrue(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
+            cluster.awaitTogether("b");
+            assertEquals(List.of("before"), cluster.history("b").entries);
+        }
+
+        /** A node that is about to join the group does not throw away what the group has since. */
+        @Test
+        void retained_state_is_not_forced_while_a_member_is_in_reach() {
+            cluster.startAll("a", "b", "c");
+            for (int delay : Seeds.sample(IntStream.range(0, 134).mapToObj(i -> 3 * i).toList())) {
+                cluster.cutBoth("c", "a");
+                cluster.cutBoth("c", "b");
+                cluster.awaitTogether("a", "b");
+                cluster.submit("a", "newer " + delay);
+                cluster.heal();
+                Group c = cluster.group("c");
+                cluster.await("c joins again", () -> c.state() == Group.State.JOINING);
+                cluster.run(delay);
+
+                CompletableFuture<Outcome<StackChangeResult>> outcome =
+                        Outcome.of(c.admin().changeStack(c.stack(), Force.IF_BLOCKED));
+                cluster.await("an outcome", outcome::isDone);
+                assertFalse(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
+                cluster.awaitTogether("a", "b", "c");
+            }
+        }
+
+        /**
+         * An operator forces the oldest copy to continue, and it has more entries in the end than the state that another
+         * node had retained.
+         */
+        @Test
+        void retained_state_that_the_forced_group_lacks_goes_to_a_file() throws IOException {
+            withStateRetainedAtC();
+            List<Path> files = cluster.rescueFiles("c");
+
+            force("d", Force.IF_BLOCKED);
+            for (int i = 0; i < 20; i++) {
+                cluster.submit("d", "new " + i);
+            }
+            assertSaves(files, "kept");
+        }
+
+        @Test
+        void the_status_names_a_rescue_file_until_it_is_removed() throws IOException {
+            withStateRetainedAtC();
+            List<Path> files = cluster.rescueFiles("c");
+            force("d", Force.IF_BLOCKED);
+            assertSaves(files, "kept");
+            assertEquals(files, cluster.group("c").status().rescueFiles());
+
+            cluster.kill("c");
+            Group restarted = cluster.start("c");
+            assertEquals(files, restarted.status().rescueFiles());
+            Files.delete(files.get(0));
+            cluster.await("no file", () -> restarted.status().rescueFiles().isEmpty());
+        }
+
+        @Test
+        void a_node_holds_on_to_its_state_until_the_rescue_file_is_written() throws IOException {
+            withStateRetainedAtC();
+            List<Path> files = cluster.rescueFiles("c");
+            Path directory = cluster.machine("c").dataDirectory();
+            FileTrees.delete(directory);
+            Files.createFile(directory);
+            force("d", Force.IF_BLOCKED);
+            cluster.heal();
+            cluster.await("a condition", () -> cluster.group("c").status().has(Group.Condition.Kind.DISK_FAILING));
+
+            assertTrue(ConsortNode.hasLastCopy(cluster.group("c")));
+            Files.delete(directory);
+            cluster.await("the file", () -> !files.isEmpty());
+            assertSaves(files, "kept");
+            assertFalse(cluster.group("c").status().has(Group.Condition.Kind.DISK_FAILING));
+        }
+
+        @Test
+        void retained_state_goes_to_a_file_if_a_model_fails_to_continue_with_it() throws IOException {
+            withStateRetainedAtC();
+            Group c = cluster.group("c");
+            cluster.await("c looks for others", () -> c.stateDetail().contains("--force"));
+            c.admin().changeStack(c.stack(), Force.IF_BLOCKED);
+            cluster.await("c restores", () -> c.stateDetail().contains("restoring"));
+
+            cluster.history("c").misreadsIn = "viewChanged";
+            cluster.run(100);
+
+            assertEquals(Group.State.LEFT, c.state());
+            try (Stream<Path> files =
+                    Files.list(cluster.machine("c").dataDirectory())) {
+                Path saved = files.filter(file -> file.toString().endsWith(".backup"))
+                        .findAny()
+                        .orElseThrow();
+                assertTrue(Files.readString(saved, StandardCharsets.ISO_8859_1).contains("kept"));
+            }
+        }
+
+        /**
+         * The node continued with what it had retained. All of that may be missing elsewhere, not only what it has ordered
+         * since.
+         */
+        @Test
+        void a_member_that_continued_with_retained_state_saves_all_of_it_when_it_yields() throws IOException {
+            withStateRetainedAtC();
+            Group c = cluster.group("c");
+            cluster.await("c looks for others", () -> c.stateDetail().contains("--force"));
+            force("c", Force.IF_BLOCKED);
+            cluster.submit("c", "later");
+            List<Path> files = cluster.rescueFiles("c");
+            force("d", Force.IF_BLOCKED);
+            force("d", Force.EVEN_IF_ORDERING);
+
+            assertSaves(files, "kept", "later");
+        }
+
+        /**
+         * It has only what was ordered since it joined as entries. If it has to yield to a side that was forced, that lacks
+         * more than those.
+         */
+        @Test
+        void a_member_that_joined_after_a_split_saves_the_whole_state_when_it_yields() throws IOException {
+            cluster.seeds("a", "b", "c", "d");
+            cluster.startAll("a", "b", "c");
+            cutOff("c");
+            cluster.awaitTogether("a", "b");
+            cluster.submit("a", "before d");
+            cluster.start("d");
+            cluster.awaitTogether("a", "b", "d");
+            cluster.submit("d", "after d");
+            cluster.kill("a");
+            cluster.awaitTogether("b", "d");
+            cluster.kill("b");
+            cluster.awaitTogether("d");
+            List<Path> files = cluster.rescueFiles("d");
+            force("c", Force.IF_BLOCKED);
+
+            assertSaves(files, "before d", "after d");
+        }
+
+        /** Others wait for a node that has retained the group's state, and for none that has only its files. */
+        @Test
+        void a_node_that_joins_again_reports_that_it_has_retained_the_state() {
+            withStateRetainedAtC();
+            Group c = cluster.group("c");
+            cluster.await("c has read its last view", () -> c.stateDetail().contains("--force"));
+
+            assertEquals(
+                    List.of(true),
+                    HostInternals.member(c).context().notes().reports().stream()
+                            .map(CrashReport::isRetained)
+                            .toList());
+        }
+
+        /** The report in its last view on disk is older, and does not say so. */
+        @Test
+        void members_that_restart_wait_for_a_node_that_was_rejoining_with_retained_state() {
+            cluster.seeds("a", "b");
+            cluster.settings = cluster.settings.with("recent.log.limit.bytes", "0");
+            cluster.keepsFiles = true;
+            cluster.startAll("a", "b", "c");
+            cluster.submit("c", "kept");
+            cutOff("c");
+            cluster.awaitTogether("a", "b");
+            List.of("a", "b").forEach(name -> cluster.jvm(name).hold("transfer"));
+            cluster.heal();
+            cluster.await("c joins again", () -> cluster.group("c").state() == Group.State.JOINING);
+            cluster.run(2_000);
+            cutOff("c");
+
+            List.of("a", "b").forEach(cluster::kill);
+            List.of("a", "b").forEach(cluster::start);
+            cluster.run(30_000);
+
+            assertEquals(Group.State.JOINING, cluster.group("a").state(), "it has bootstrapped an empty group");
+            cluster.heal();
+            cluster.awaitTogether("a", "b", "c");
+            assertEquals(List.of("kept"), cluster.history("a").entries);
+        }
+
+        /** Forcing the group would leave the other node out permanently, although only a setting is wrong. */
+        @Test
+        void a_member_that_another_node_denies_names_the_setting_instead_of_force() {
+            cluster.seeds("a", "b");
+            cluster.keepsFiles = true;
+            cluster.secret("one");
+            cluster.startAll("a", "b");
+            cluster.jvm("b").dropCrashReports();
+            cluster.kill("b");
+            Group a = cluster.group("a");
+            cluster.await("advice", () -> a.stateDetail().contains("--force"));
+
+            cluster.secret("other");
+            Group b = cluster.start("b");
+            cluster.await("the denial", () -> a.stateDetail().contains("denies access to this node"));
+            assertTrue(a.stateDetail().contains("'security'") && !a.stateDetail().contains("--force"), a.stateDetail());
+            cluster.await("advice", () -> b.stateDetail().contains("secrets"));
+            assertFalse(b.stateDetail().contains("bootstrap=always"), b.stateDetail());
+        }
+
+        /** Only c has retained the entry "kept"; d is cut off and lacks it; a and b are dead. */
+        private void withStateRetainedAtC() {
+            cluster.seeds("a", "b", "c", "d");
+            cluster.keepsFiles = true;
+            cluster.startAll("a", "b", "c", "d");
+            cutOff("d");
+            cluster.awaitTogether("a", "b", "c");
+            cluster.submit("a", "kept");
+            cluster.await("c has it", () -> cluster.history("c").entries.contains("kept"));
+            cutOff("c");
+            cluster.awaitTogether("a", "b");
+            cluster.heal();
+            cutOff("d");
+            Group c = cluster.group("c");
+            cluster.await("c joins again", () -> c.state() == Group.State.JOINING);
+            cluster.kill("a");
+            cluster.kill("b");
+        }
+
+        /** The network heals, and c or d yields to the other one. One file has these entries. */
+        private void assertSaves(List<Path> files, String... entries) throws IOException {
+            cluster.heal();
+            cluster.awaitTogether("c", "d");
+            cluster.run(1_000);
+
+            assertEquals(1, files.size());
+            String saved = Files.readString(files.get(0), StandardCharsets.ISO_8859_1);
+            assertTrue(List.of(entries).stream().allMatch(saved::contains), files::toString);
+        }
+
+        private void force(String name, Force how) {
+            Group group = cluster.group(name);
+            CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(group.admin().changeStack(group.stack(), how));
+            cluster.await("an outcome", outcome::isDone);
+            assertTrue(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
+        }
+
+        private void cutOff(String name) {
+            for (String other : List.of("a", "b", "c", "d")) {
+                if (!other.equals(name)) {
+                    cluster.cutBoth(name, other);
+                }
+            }
+        }
     }
 }

@@ -11,10 +11,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.consort.Group.State;
 import org.consort.MemberId;
+import org.consort.View;
 import org.consort.host.kernel.modules.HostContext;
 import org.consort.host.kernel.modules.ProtocolGuard;
+import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.spi.Settings;
+import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.ProtocolFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -102,7 +106,21 @@ class HangDetectorTest {
                     host.run();
                     return null;
                 });
-        var acme = new ObservedSequencer("acme", (self, guarded) -> code.accept(guarded));
+        var acme = new ProtocolFactory() {
+            @Override
+            public String type() {
+                return "acme";
+            }
+
+            @Override
+            public void validate(Settings settings, View view) {}
+
+            @Override
+            public Protocol create(Settings settings, MemberId self, ProtocolContext guarded) {
+                code.accept(guarded);
+                return new ProtocolStandIn.Instance();
+            }
+        };
         guard.create(acme, new Settings("acme", Map.of()), new MemberId("a", 1), context);
     }
 }

@@ -133,7 +133,7 @@ final class SimLink {
             from.simThread().post(() -> from.gone(to.id()));
         }
         boolean fromDead = !from.simThread().isAlive();
-        if (fromDead && to.simThread().isAlive() && random.chance(0.5)) {
+        if (to.simThread().isAlive() && (fromDead ? random.chance(0.5) : network.drainsClosedLinks())) {
             long attempt = attempts;
             network.clock().at(lastArrival, () -> {
                 if (attempt == attempts) {

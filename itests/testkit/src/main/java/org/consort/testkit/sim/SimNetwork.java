@@ -38,6 +38,7 @@ final class SimNetwork {
     private final Set<FrameInFlight> frames = java.util.Collections.newSetFromMap(new java.util.IdentityHashMap<>());
     private SimSite.Wiretap wiretap = (from, to, frame) -> {};
     private BiPredicate<MemberId, Frame> isDropped = (from, frame) -> false;
+    private boolean drainsClosedLinks;
 
     SimNetwork(VirtualClock clock, SeededRandom random, NetworkConditions conditions, SlabLedger slabs) {
         this.clock = clock;
@@ -95,6 +96,14 @@ final class SimNetwork {
 
     void dropFrames(BiPredicate<MemberId, Frame> which) {
         isDropped = which;
+    }
+
+    void drainClosedLinks() {
+        drainsClosedLinks = true;
+    }
+
+    boolean drainsClosedLinks() {
+        return drainsClosedLinks;
     }
 
     SimSite.Wiretap wiretap() {

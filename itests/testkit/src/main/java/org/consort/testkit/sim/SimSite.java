@@ -91,6 +91,11 @@ public final class SimSite implements AutoCloseable {
         context.vacantAddresses.add(address);
     }
 
+    /** From now on, the frames in flight arrive when a live process closes its link. By default, they are lost. */
+    public void drainClosedLinks() {
+        context.network.drainClosedLinks();
+    }
+
     /** Loses single frames, chosen by their sender and content, which no real transport does. */
     public void dropFrames(BiPredicate<MemberId, Frame> which) {
         context.network.dropFrames(which);

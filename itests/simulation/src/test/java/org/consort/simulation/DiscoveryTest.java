@@ -1,0 +1,200 @@
+package org.consort.simulation;
+
+import static org.consort.testkit.sim.VirtualClock.MILLI;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.consort.Group;
+import org.consort.GroupListener;
+import org.consort.View;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Seeds that are looked up: no node is the first, and nodes learn of each other at different times. */
+class DiscoveryTest extends Scenarios {
+
+    private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
+
+    @Test
+    @Tag("full")
+    void five_nodes_that_start_at_once_and_are_known_bit_by_bit_bootstrap_one_group() {
+        for (long seed = 1; seed <= 300; seed++) {
+            assertEquals(1, bootstrapped(seed, 3).size(), "groups bootstrapped with seed " + seed);
+        }
+    }
+
+    /** What the quorum is for, and proof that the test above would see a second group. */
+    @Test
+    void with_a_quorum_below_half_of_them_there_can_be_two() {
+        int most = 0;
+        for (long seed = 1; seed <= 300 && most < 2; seed++) {
+            most = Math.max(most, bootstrapped(seed, 2).size());
+        }
+        assertEquals(2, most);
+    }
+
+    /** The timelines that the first views of five nodes are of. */
+    private Set<Long> bootstrapped(long seed, int quorum) {
+        Random random = new Random(seed);
+        replaceCluster();
+        cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", String.valueOf(quorum));
+        // The delay would hide the race.
+        cluster.settings = cluster.settings.with("bootstrap.delay.ms", "0");
+        Map<String, Long> known = new HashMap<>();
+        cluster.site.setNameServer(node -> {
+            List<String> now = NODES.stream()
+                    .filter(other -> other.equals(node)
+                            || cluster.nowNanos()
+                                    >= known.computeIfAbsent(
+                                            node + other, any -> random.nextLong(400 * MILLI)))
+                    .map(other -> "sim-" + other)
+                    .toList();
+            return Optional.of(now);
+        });
+        Set<Long> timelines = new TreeSet<>();
+        for (String name : NODES) {
+            cluster.after(
+                    random.nextLong(100 * MILLI),
+                    () -> firstView(cluster.start(name), timelines));
+        }
+        cluster.run(200);
+        cluster.awaitTogether(NODES.toArray(String[]::new));
+        return timelines;
+    }
+
+    private static void firstView(Group group, Set<Long> timelines) {
+        group.listen(new GroupListener() {
+            private boolean seen;
+
+            @Override
+            public void onView(View view) {
+                if (!seen) {
+                    timelines.add(view.timeline());
+                }
+                seen = true;
+            }
+        });
+    }
+
+    @Test
+    void a_node_whose_address_changed_is_found_where_the_name_leads_now() {
+        cluster.seeds();
+        cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", "2");
+        cluster.site.setNameServer(node -> Optional.of(List.of("sim-a", "sim-b")));
+        cluster.start("a");
+        cluster.start("b");
+        cluster.awaitTogether("a", "b");
+        cluster.kill("b");
+        cluster.site.setNameServer(node -> Optional.of(List.of("sim-a", "sim-x")));
+        cluster.start("b", "x");
+        cluster.awaitTogether("a", "x");
+    }
+
+    @Test
+    void a_name_that_leads_nowhere_yet_is_told_and_asked_again() {
+        cluster.seeds();
+        cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", "1");
+        Group a = cluster.start("a");
+        cluster.run(3_000);
+        assertEquals(Group.State.JOINING, a.state());
+        assertTrue(a.stateDetail().contains("dns:all:1: unknown host name"), a.stateDetail());
+
+        cluster.site.setNameServer(node -> Optional.of(List.of("sim-a")));
+        cluster.awaitTogether("a");
+    }
+
+    @Test
+    void too_few_that_have_met_wait_and_say_for_how_many() {
+        cluster.seeds();
+        cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", "3");
+        cluster.site.setNameServer(node -> Optional.of(List.of("sim-a", "sim-b")));
+        Group a = cluster.start("a");
+        cluster.start("b");
+        cluster.run(3_000);
+        assertEquals(Group.State.JOINING, a.state());
+        assertTrue(a.stateDetail().contains("2 of 3 nodes have met"), a.stateDetail());
+    }
+
+    @Test
+    void a_file_is_read_again_for_each_round(@TempDir Path folder) throws Exception {
+        Path file = folder.resolve("seeds");
+        cluster.seeds();
+        cluster.settings = cluster.settings.seeds("file:" + file).with("bootstrap.quorum", "2");
+        Group a = cluster.start("a");
+        Group b = cluster.start("b");
+        cluster.run(1_000);
+        assertTrue(a.stateDetail().contains("there is no such file"), a.stateDetail());
+
+        Files.writeString(file, "\ufeff# who may be there\nsim-a\n\nsim-b # the other\n");
+        cluster.awaitTogether("a", "b");
+        assertEquals(a.view().timeline(), b.view().timeline());
+    }
+
+    /** The nodes tell each other which addresses they know, and must not keep the wrong one alive in this way. */
+    @ParameterizedTest
+    @ValueSource(ints = {50, 1_000, 10_000, 40_000})
+    @Tag("full")
+    void a_wrong_address_blocks_the_bootstrapping_only_until_the_file_is_corrected(int millis, @TempDir Path folder)
+            throws Exception {
+        for (long seed = 1; seed <= 20; seed++) {
+            Random random = new Random(seed);
+            Path file = Files.writeString(folder.resolve("seeds"), "sim-a\nsim-b\nsim-c\nsim-gone\n");
+            replaceCluster();
+            cluster.seeds();
+            cluster.settings = cluster.settings.seeds("file:" + file).with("bootstrap.quorum", "3");
+            for (String name : List.of("a", "b", "c")) {
+                cluster.cut(name, "gone");
+                cluster.after(random.nextLong(5_000 * MILLI), () -> cluster.start(name));
+            }
+            cluster.run(5_000 + millis);
+            assertTrue(cluster.group("a").stateDetail().contains("sim-gone: no answer"), cluster.describe());
+
+            Files.writeString(file, "sim-a\nsim-b\nsim-c\n");
+            long corrected = cluster.nowNanos();
+            cluster.awaitTogether("a", "b", "c");
+            long tookMillis = (cluster.nowNanos() - corrected) / MILLI;
+            assertTrue(tookMillis < 10_000, "seed " + seed + ": it took " + tookMillis + " ms");
+        }
+    }
+
+    @Test
+    void settings_that_make_no_sense_are_refused_with_what_to_write() {
+        refused("bootstrap.quorum", List.of("dns:all:1"), "");
+        refused("dns:HOST:PORT", List.of("dns:all"), "2");
+        refused("file:/PATH", List.of("file:seeds"), "2");
+        refused("Remove the setting", List.of("sim-a"), "2");
+    }
+
+    @Test
+    void the_removed_setting_is_refused_with_the_two_contracts() {
+        cluster.seeds();
+        cluster.settings = cluster.settings.with("unlisted.timeout.ms", "15000");
+        String said = assertThrows(IllegalArgumentException.class, () -> cluster.start("a"))
+                .getMessage();
+        assertTrue(said.matches(".*was removed.*consistent.*available.*"), said);
+    }
+
+    private void refused(String because, List<String> seeds, String quorum) {
+        cluster.seeds();
+        cluster.settings = cluster.settings.seeds(seeds.toArray(new String[0]));
+        if (!quorum.isEmpty()) {
+            cluster.settings = cluster.settings.with("bootstrap.quorum", quorum);
+        }
+        String said = assertThrows(IllegalArgumentException.class, () -> cluster.start("a"))
+                .getMessage();
+        assertTrue(said.contains(because), said);
+    }
+}

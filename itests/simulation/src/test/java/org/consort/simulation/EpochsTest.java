@@ -1,0 +1,187 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.consort.Delivery;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.base.network.CrossThreadChannel;
+import org.consort.host.base.network.CrossThreadHandler;
+import org.consort.host.base.network.FrameOrigin;
+import org.consort.host.base.network.NetworkPath;
+import org.consort.host.base.network.NullChannel;
+import org.consort.host.kernel.epochs.EpochListener;
+import org.consort.host.kernel.epochs.Epochs;
+import org.consort.host.kernel.modules.ProtocolGuard;
+import org.consort.host.kernel.modules.ResolvedStack;
+import org.consort.ring.RingFactory;
+import org.consort.spi.Frame;
+import org.consort.spi.Settings;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.Tally;
+import org.consort.spi.transport.Channel;
+import org.consort.spi.transport.ChannelHandler;
+import org.junit.jupiter.api.Test;
+
+/** Ends an epoch of one machine and starts the next one with another, as a change of the stack does. */
+class EpochsTest {
+
+    private static final MemberId SELF = new MemberId("a", 1);
+    private static final View VIEW =
+            new View(1, 1, 1, View.Policy.MAJORITY, List.of(), 1, List.of(new Member(0, SELF, Map.of(), Map.of())));
+
+    /** Remembers what was delivered in which epoch; ends the epoch at the entry "end". */
+    private static final class Log implements EpochListener {
+        final List<String> delivered = new ArrayList<>();
+        Epochs epochs = new Epochs(SELF, this, new ProtocolGuard((factory, cause) -> {}));
+        long lastIndex = 1;
+
+        @Override
+        public Channel.Offer send(MemberId to, NetworkPath path, Frame frame) {
+            return Channel.Offer.ACCEPTED;
+        }
+
+        @Override
+        public void deliver(Block block, long firstIndex, long epoch) {
+            assertEquals(lastIndex + 1, firstIndex);
+            lastIndex += block.entries();
+            String text = java.nio.charset.StandardCharsets.UTF_8
+                    .decode(block.bytes())
+                    .toString();
+            delivered.add(epoch + ":" + firstIndex + ":" + text);
+            if (text.equals("end")) {
+                epochs.end();
+            }
+        }
+
+        @Override
+        public void installed(View view) {}
+
+        @Override
+        public void excluded(String why) {}
+
+        @Override
+        public void stalled(String why) {}
+
+        @Override
+        public void collected(Tally tally) {}
+
+        @Override
+        public boolean recordExclusion(Collection<MemberId> members) {
+            return true;
+        }
+
+        @Override
+        public void readable(long token) {}
+
+        @Override
+        public long logBudgetBytes() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public long responseTimeoutNanos(MemberId peer) {
+            return 1;
+        }
+
+        @Override
+        public void complain(MemberId peer, String why) {}
+    }
+
+    private static final NetworkPath PATH = path("test");
+
+    private static NetworkPath path(String transport) {
+        CrossThreadHandler deaf = new CrossThreadHandler(new ChannelHandler() {});
+        return new NetworkPath(transport, transport + "-a", new CrossThreadChannel(new NullChannel(), deaf, true));
+    }
+
+    private static FrameOrigin frame(int epoch, NetworkPath path) {
+        return new FrameOrigin(SELF, epoch, path);
+    }
+
+    private final Log log = new Log();
+    private final ResolvedStack stack =
+            new ResolvedStack(new RingFactory(), new Settings("ring", Map.of()), PATH);
+    private final List<Slab> slabs = new ArrayList<>();
+
+    private void submit(String text) {
+        Slab slab = Slab.copyOf(ByteBuffer.wrap(text.getBytes(java.nio.charset.StandardCharsets.UTF_8)));
+        slabs.add(slab);
+        log.epochs
+                .protocol()
+                .orElseThrow()
+                .submit(new Block(0, Delivery.ATOMIC, 1, slab, 0, slab.bytes().capacity()));
+    }
+
+    @Test
+    void what_the_old_epoch_no_longer_counted_is_ordered_in_the_new_one_in_its_order() {
+        log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
+        submit("one");
+        submit("end");
+        submit("late");
+        submit("later");
+        log.epochs.flush(0);
+        assertEquals(List.of("1:2:one", "1:3:end"), log.delivered);
+        assertTrue(log.epochs.isEnding());
+
+        submit("pending");
+        log.epochs.advance(stack, VIEW, log.lastIndex, 0);
+        assertFalse(log.epochs.isEnding());
+        assertEquals(2, log.epochs.number());
+        submit("new");
+        log.epochs.flush(0);
+
+        assertEquals(List.of("1:2:one", "1:3:end", "2:4:late", "2:5:later", "2:6:pending", "2:7:new"), log.delivered);
+    }
+
+    @Test
+    void every_slab_is_let_go_in_the_end() {
+        what_the_old_epoch_no_longer_counted_is_ordered_in_the_new_one_in_its_order();
+        log.epochs.closeRetired();
+        log.epochs.close();
+        for (Slab slab : slabs) {
+            assertEquals(1, slab.holders());
+        }
+    }
+
+    @Test
+    void frames_of_another_transport_than_the_epochs_go_nowhere() {
+        NetworkPath other = path("other");
+        log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
+        Protocol past = log.epochs.protocolOrNull();
+        log.epochs.end();
+        log.epochs.advance(new ResolvedStack(stack.factory(), stack.settings(), other), VIEW, 1, 0);
+        assertNull(log.epochs.protocolFor(frame(2, PATH)));
+        assertSame(log.epochs.protocolOrNull(), log.epochs.protocolFor(frame(2, other)));
+        assertNull(log.epochs.protocolFor(frame(1, other)));
+        assertSame(past, log.epochs.protocolFor(frame(1, PATH)));
+    }
+
+    @Test
+    void frames_of_a_past_epoch_go_to_its_machine_and_of_a_coming_one_nowhere() {
+        log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
+        Protocol past = log.epochs.protocolOrNull();
+        log.epochs.end();
+        log.epochs.advance(stack, VIEW, 1, 0);
+        assertSame(past, log.epochs.protocolFor(frame(1, PATH)));
+        assertSame(log.epochs.protocolOrNull(), log.epochs.protocolFor(frame(2, PATH)));
+        assertNull(log.epochs.protocolFor(frame(3, PATH)));
+        log.epochs.closeRetired();
+        assertNull(log.epochs.protocolFor(frame(1, PATH)));
+        assertTrue(log.epochs.hasBegun(1));
+        assertFalse(log.epochs.hasBegun(3));
+    }
+}

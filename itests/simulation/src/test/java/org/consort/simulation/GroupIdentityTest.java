@@ -1,0 +1,583 @@
+package org.consort.simulation;
+
+import static org.consort.testkit.sim.VirtualClock.MILLI;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.MemberId;
+import org.consort.host.ConsortNode;
+import org.consort.host.HostInternals;
+import org.consort.host.base.runtime.Disk;
+import org.consort.host.member.LocalMember;
+import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A group stays the same group, with everything that it has ordered, whoever bootstrapped it and whoever comes back.
+ */
+class GroupIdentityTest extends Scenarios {
+
+    /**
+     * The members that die first are seeds, and the last one is none: nobody finds it, so it has to find those that
+     * restart.
+     */
+    @ParameterizedTest
+    @CsvSource({"1, 2", "1, 3", "2, 3"})
+    void a_first_seed_that_restarts_joins_the_members_that_went_on(int seeds, int nodes) {
+        List<String> names = List.of("a", "b", "c").subList(0, nodes);
+        cluster.seeds(names.subList(0, seeds).toArray(new String[0]));
+        cluster.startAll(names.toArray(new String[0]));
+        String last = names.get(nodes - 1);
+        cluster.submit(last, "money");
+        for (int i = 0; i < nodes - 1; i++) {
+            cluster.kill(names.get(i));
+            cluster.awaitTogether(names.subList(i + 1, nodes).toArray(new String[0]));
+        }
+
+        cluster.start("a");
+        cluster.awaitTogether("a", last);
+        assertEquals(List.of("money"), cluster.history("a").entries);
+        assertEquals(List.of("money"), cluster.history(last).entries);
+    }
+
+    @Test
+    void a_bootstrap_node_without_seeds_joins_the_remaining_member_after_a_restart() {
+        cluster.seeds();
+        cluster.keepsFiles = true;
+        cluster.startAll("a");
+        cluster.settings = cluster.settings.seeds("sim-a");
+        cluster.start("b");
+        cluster.awaitTogether("a", "b");
+        cluster.submit("b", "money");
+        leave("a");
+
+        cluster.settings = cluster.settings.seeds(new String[0]);
+        cluster.start("a");
+        cluster.awaitTogether("a", "b");
+
+        assertEquals(List.of("money"), cluster.history("a").entries);
+    }
+
+    @Test
+    void a_first_seed_that_left_in_good_order_joins_the_members_that_went_on() {
+        cluster.seeds("a");
+        cluster.keepsFiles = true;
+        cluster.startAll("a", "b");
+        cluster.submit("b", "money");
+        leave("a");
+
+        Group a = cluster.start("a");
+        cluster.await("a is a member", () -> a.state() == Group.State.ACTIVE);
+        assertEquals(cluster.group("b").view().timeline(), a.view().timeline());
+    }
+
+    @Test
+    void a_first_seed_that_left_does_not_wait_for_a_free_port_of_its_own_machine() {
+        cluster.seeds("a");
+        cluster.keepsFiles = true;
+        cluster.startAll("a", "b");
+        leave("a");
+        cluster.kill("b");
+        cluster.site.declareVacant("sim-b");
+
+        cluster.startAll("a");
+    }
+
+    @Test
+    void a_first_seed_that_left_last_bootstraps_the_group_again_alone() {
+        cluster.seeds("a");
+        cluster.keepsFiles = true;
+        cluster.startAll("a", "b");
+        leave("b");
+        cluster.run(100);
+        leave("a");
+
+        cluster.startAll("a");
+    }
+
+    /**
+     * It writes as soon as it can, so a second group would stay. Twelve minutes later, the members no longer look for
+     * it as a former member.
+     */
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 0", "true, 5170", "false, 5170", "false, 725000"})
+    void the_only_seed_bootstraps_no_second_group_when_it_restarts_without_files(boolean leaves, long downMillis) {
+        cluster.seeds("a");
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        cluster.run(100);
+        if (leaves) {
+            leave("a");
+        } else {
+            cluster.kill("a");
+        }
+        cluster.run(downMillis);
+
+        cluster.start("a").joined().thenRun(() -> cluster.history("a").add("after"));
+
+        cluster.awaitTogether("a", "b", "c");
+        cluster.await("both entries", () -> cluster.history("b").entries.equals(List.of("before", "after")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {20_000, 20_100, 20_200, 20_300})
+    void members_dial_a_seed_whose_links_have_outlived_it(int idleMillis) {
+        cluster.seeds("a");
+        cluster.settings = cluster.settings.with("suspicion.timeout.ms", "10000");
+        cluster.startAll("a", "b", "c");
+        cluster.run(idleMillis);
+        cluster.machine("a").vanish();
+
+        var first = cluster.start("a").joined();
+        cluster.await("a view", first::isDone);
+
+        assertEquals(3, first.join().size());
+    }
+
+    @Test
+    void a_seed_without_files_waits_for_members_that_have_contacted_it() {
+        cluster.seeds("a");
+        cluster.startAll("a", "b");
+        leave("a");
+        cluster.refuse("a", "b");
+        Group a = cluster.start("a");
+        cluster.run(3_000);
+        cluster.refuseBoth("a", "b");
+        cluster.run(10_000);
+
+        assertTrue(a.stateDetail().contains("this node waits for b"), a.stateDetail());
+    }
+
+    /** A dial of c takes longer than the first seed listens. */
+    @ParameterizedTest
+    @ValueSource(longs = {5_000, 5_700, 6_400})
+    void a_node_that_is_not_a_member_finds_the_seed_before_it_bootstraps(long downMillis) {
+        cluster.seeds("a");
+        cluster.site.setDialTimeout(2_000);
+        cluster.startAll("a");
+        cluster.keepsFiles = true;
+        cluster.start("b");
+        cluster.start("c");
+        cluster.awaitTogether("a", "b", "c");
+        leave("a");
+        leave("b");
+        List.of("a", "b").forEach(other -> cluster.cutBoth("c", other));
+        cluster.start("b");
+        cluster.run(downMillis);
+
+        Group a = cluster.start("a");
+        cluster.run(10_000);
+
+        assertTrue(a.stateDetail().contains("this node waits for c"), a.stateDetail());
+    }
+
+    @Test
+    void two_groups_that_were_bootstrapped_separately_and_have_entries_both_remain_and_say_so() {
+        cluster.seeds("a", "b");
+        cluster.cutBoth("a", "b");
+        cluster.settings = cluster.settings.with("bootstrap", "always");
+        Group a = cluster.start("a");
+        Group b = cluster.start("b");
+        cluster.awaitTogether("a");
+        cluster.awaitTogether("b");
+        cluster.submit("a", "one");
+        cluster.submit("b", "other");
+
+        cluster.heal();
+        cluster.run(60_000);
+        assertNotEquals(a.view().timeline(), b.view().timeline());
+        assertEquals(List.of("one"), cluster.history("a").entries);
+        assertEquals(List.of("other"), cluster.history("b").entries);
+    }
+
+    /** A firewall that resets connections and refuses new ones must not create two sides. */
+    @Test
+    void a_member_whose_connections_are_all_refused_waits_and_rejoins() {
+        cluster.seeds("a", "b", "c", "d");
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        cluster.run(100);
+        List.of("b", "c", "d").forEach(other -> cluster.refuseBoth("a", other));
+        cluster.awaitTogether("b", "c");
+        cluster.start("d");
+        cluster.awaitTogether("b", "c", "d");
+        cluster.submit("b", "there");
+        cluster.await("a waits", () -> cluster.group("a").state() == Group.State.BLOCKED);
+
+        cluster.heal();
+        cluster.awaitTogether("a", "b", "c", "d");
+        cluster.run(1_000);
+        assertEquals(List.of("before", "there"), cluster.history("a").entries);
+    }
+
+    /** A refused connection is no answer. The others may have the group's state. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_node_that_restarts_behind_a_firewall_bootstraps_no_second_group(boolean hasLeft) {
+        cluster.keepsFiles = true;
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        cluster.run(100);
+        if (hasLeft) {
+            cluster.await("a has left", cluster.group("a").leave()::isDone);
+        }
+        List.of("b", "c").forEach(other -> cluster.refuseBoth("a", other));
+        cluster.kill("a");
+        Group a = cluster.start("a");
+        cluster.run(60_000);
+        assertEquals(Group.State.JOINING, a.state());
+        assertTrue(a.stateDetail().contains("this node waits for b, c"), a.stateDetail());
+
+        cluster.heal();
+        cluster.awaitTogether("a", "b", "c");
+        assertEquals(List.of("before"), cluster.history("a").entries);
+    }
+
+    /**
+     * An old process may still be ending, or a backup may run. Without its last view, the node would bootstrap another
+     * group.
+     */
+    @Test
+    void a_node_whose_directory_is_in_use_waits() {
+        cluster.seeds("a");
+        cluster.keepsFiles = true;
+        cluster.startAll("a", "b");
+        cluster.submit("a", "before");
+        cluster.kill("a");
+        cluster.run(1_000);
+        cluster.cutBoth("a", "b");
+        cluster.machine("a").lockDisk(true);
+        Group a = cluster.start("a");
+        cluster.run(10_000);
+        assertEquals(Group.State.JOINING, a.state());
+        assertTrue(a.stateDetail().contains("is in use by another process"), a.stateDetail());
+
+        cluster.machine("a").lockDisk(false);
+        cluster.run(10_000);
+        assertEquals(Group.State.JOINING, a.state());
+        cluster.heal();
+        cluster.awaitTogether("a", "b");
+    }
+
+    /** It can't know who may have the group's state. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_node_whose_last_view_is_damaged_or_gone_bootstraps_no_second_group(boolean isGone) throws IOException {
+        cluster.seeds("a");
+        cluster.keepsFiles = true;
+        cluster.startAll("a", "b");
+        cluster.submit("a", "before");
+        cluster.kill("a");
+        cluster.run(1_000);
+        cluster.cutBoth("a", "b");
+        Disk disk = cluster.machine("a").disk();
+        for (String file : disk.names()) {
+            if (file.startsWith("view-")) {
+                ByteBuffer content = ByteBuffer.wrap(disk.open(file).readAllBytes()).order(ByteOrder.LITTLE_ENDIAN);
+                // The lengths of the records stay.
+                for (int i = 8; i < content.limit(); i += 8 + content.getInt(i - 8)) {
+                    content.array()[i] ^= 1;
+                }
+                disk.delete(file);
+                if (!isGone) {
+                    disk.create(file).write(content);
+                }
+            }
+        }
+        Group a = cluster.start("a");
+        cluster.run(10_000);
+        assertEquals(Group.State.JOINING, a.state());
+        assertTrue(a.stateDetail().contains("can't read its last view"), a.stateDetail());
+
+        cluster.heal();
+        cluster.awaitTogether("a", "b");
+    }
+
+    /** Its machine fails at any moment before it is admitted, and does not return. Later, the only member restarts. */
+    @Test
+    void a_joiner_that_was_not_admitted_is_not_waited_for() {
+        boolean isAdmitted = false;
+        for (int steps = 1; !isAdmitted; steps++) {
+            replaceCluster();
+            cluster.seeds("a");
+            cluster.keepsFiles = true;
+            cluster.startAll("a");
+            cluster.start("b");
+            int[] left = {steps};
+            cluster.await("some steps", () -> left[0]-- == 0);
+            cluster.jvm("b").dropCrashReports();
+            cluster.kill("b");
+            isAdmitted = cluster.group("a").view().size() > 1;
+            cluster.run(60_000);
+            if (cluster.group("a").state() == Group.State.ACTIVE) {
+                cluster.jvm("a").dropCrashReports();
+                cluster.kill("a");
+                cluster.start("a");
+                cluster.awaitTogether("a");
+            }
+        }
+    }
+
+    /** It has received the group's state. But a refused connection is no answer: the others continue. */
+    @Test
+    void a_joiner_behind_a_firewall_does_not_continue_alone() {
+        cluster.keepsFiles = true;
+        cluster.startAll("a", "b");
+        cluster.submit("a", "before");
+        cluster.refuseBoth("b", "c");
+        Group c = cluster.start("c");
+        cluster.await("c has the state", () -> c.stateDetail().contains("waiting for links with b"));
+
+        cluster.refuseBoth("a", "c");
+        cluster.run(60_000);
+        assertEquals(Group.State.JOINING, c.state());
+        assertTrue(
+                c.stateDetail().contains("has retained the group's state")
+                        && c.stateDetail().contains("--force"),
+                c.stateDetail());
+
+        cluster.heal();
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    /** What it had retained has died with its process, so nobody waits for it when the group has to begin again. */
+    @Test
+    void a_node_that_crashes_while_it_joins_again_is_not_waited_for() {
+        cluster.keepsFiles = true;
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "one");
+        cluster.cutBoth("c", "a");
+        cluster.cutBoth("c", "b");
+        cluster.awaitTogether("a", "b");
+        cluster.heal();
+        Group c = cluster.group("c");
+        cluster.await(
+                "c joins again", () -> c.state() == Group.State.JOINING && ConsortNode.hasLastCopy(c));
+        // The others have heard what has become of its last incarnation.
+        cluster.run(5);
+        cluster.kill("c");
+        cluster.run(5_000);
+
+        cluster.kill("a");
+        cluster.kill("b");
+        cluster.start("a");
+        cluster.start("b");
+        cluster.awaitTogether("a", "b");
+    }
+
+    /** A typing error in its seeds had a node bootstrap a group of its own. */
+    @Test
+    void corrected_seeds_lead_a_member_to_the_other_group() {
+        for (boolean isEmpty : new boolean[] {true, false}) {
+            replaceCluster();
+            cluster.seeds("a");
+            cluster.startAll("a");
+            cluster.submit("a", "one");
+            cluster.settings = cluster.settings.seeds("sim-c");
+            Group c = cluster.start("c");
+            cluster.awaitTogether("c");
+            if (!isEmpty) {
+                cluster.submit("c", "other");
+            }
+
+            ConsortNode.seeds(c, List.of("sim-a"));
+            if (isEmpty) {
+                cluster.awaitTogether("a", "c");
+            } else {
+                cluster.await("a warning", () -> c.stateDetail().contains("another group with this name"));
+            }
+        }
+    }
+
+    /**
+     * Somebody starts a copy of a node's home while the node runs. Its files say how the node ended, which has not
+     * ended.
+     */
+    @Test
+    void a_copy_of_a_running_node_is_refused() {
+        cluster.keepsFiles = true;
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        MemberId b = cluster.group("b").self();
+        cluster.machine("e").copyDisk(cluster.machine("b"));
+
+        // The others may not know yet where it is when its report arrives.
+        Group copy = cluster.start("b", "e");
+        cluster.cut("a", "e");
+        cluster.run(20_000);
+        cluster.heal();
+        cluster.run(40_000);
+
+        assertTrue(copy.stateDetail().contains("give each"), copy.stateDetail());
+        assertEquals(b, cluster.group("b").self());
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    /** All processes were killed, so the group is lost. It begins again when all are back and nobody has it. */
+    @Test
+    void former_members_bootstrap_the_group_again_when_all_have_said_that_it_is_gone() {
+        cluster.keepsFiles = true;
+        cluster.startAll("a", "b", "c");
+        List.of("a", "b", "c").forEach(cluster::kill);
+        cluster.start("a");
+        cluster.start("b");
+        cluster.run(60_000);
+        assertEquals(Group.State.JOINING, cluster.group("a").state());
+
+        cluster.start("c");
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    @Test
+    void a_group_without_entries_yields_even_if_it_is_larger_and_older() {
+        cluster.cutBoth("a", "c");
+        cluster.cutBoth("b", "c");
+        cluster.settings = cluster.settings.with("bootstrap", "always");
+        cluster.startAll("a", "b");
+        cluster.start("c");
+        cluster.awaitTogether("c");
+        cluster.submit("c", "money");
+
+        cluster.heal();
+        cluster.awaitTogether("a", "b", "c");
+        assertEquals(List.of("money"), cluster.history("a").entries);
+    }
+
+    @Test
+    void two_groups_with_entries_of_their_own_both_stay_and_say_so() {
+        cluster.seeds("a", "b");
+        cluster.cutBoth("a", "b");
+        cluster.settings = cluster.settings.with("bootstrap", "always");
+        cluster.startAll("a");
+        cluster.start("b");
+        cluster.awaitTogether("b");
+        cluster.submit("a", "one");
+        cluster.submit("b", "other");
+
+        cluster.heal();
+        for (String name : List.of("a", "b")) {
+            cluster.await(
+                    "a warning at " + name,
+                    () -> cluster.group(name).stateDetail().contains("another group with this name"));
+            assertEquals(Group.State.ACTIVE, cluster.group(name).state());
+        }
+        cluster.kill("b");
+        cluster.await(
+                "no warning", () -> cluster.group("a").stateDetail().isEmpty());
+    }
+
+    /** Each node has a list of its own, in any order, itself first or missing. All lists have one seed in common. */
+    @Test
+    @Tag("full")
+    void nodes_with_different_lists_of_seeds_become_one_group_or_say_what_to_correct() {
+        int together = 0;
+        for (long seed = 1; seed <= 200; seed++) {
+            startWithDifferentSeeds(new Random(seed));
+            cluster.run(60_000);
+            if (cluster.groups.values().stream().anyMatch(group -> group.state() == Group.State.ACTIVE)) {
+                cluster.awaitTogether("a", "b", "c", "d");
+                together++;
+            } else {
+                for (Group group : cluster.groups.values()) {
+                    assertTrue(group.stateDetail().contains("give all nodes the same seeds"), cluster.describe());
+                }
+            }
+        }
+        assertTrue(together > 100, together + " of 200 became a group");
+    }
+
+    /** If all that have left it out end, the joiner has to know that this member may still have the group's state. */
+    @Test
+    void a_joiner_learns_whom_the_group_has_left_out() {
+        cluster.startAll("a", "b", "c");
+        List.of("a", "b", "d").forEach(other -> cluster.cutBoth("c", other));
+        cluster.awaitTogether("a", "b");
+        cluster.start("d");
+        cluster.awaitTogether("a", "b", "d");
+
+        LocalMember d = HostInternals.member(cluster.group("d"));
+        assertEquals(Set.of("a", "b", "c"), d.state().otherNames());
+    }
+
+    /** The node whose name comes first would bootstrap the group, but can't. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_node_that_cannot_bootstrap_the_group_leaves_it_to_another_one(boolean never) {
+        cluster.seeds();
+        GroupSettings plain = cluster.settings;
+        cluster.cutBoth("a", "x");
+        cluster.settings = never ? plain.with("bootstrap", "never") : plain.seeds("sim-a", "sim-x", "sim-b");
+        cluster.start("a");
+        cluster.settings = plain.seeds("sim-b", "sim-a");
+        cluster.start("b");
+        cluster.await("a group", () -> cluster.group("b").state() == Group.State.ACTIVE);
+    }
+
+    /** Each node could bootstrap the group. They write as soon as they are members, so two groups would both stay. */
+    @Test
+    void nodes_that_all_list_themselves_first_bootstrap_one_group() {
+        for (long seed = 1; seed <= Seeds.scaled(1_200); seed++) {
+            Random random = new Random(seed);
+            replaceCluster();
+            cluster.seeds();
+            // The delay would hide the race.
+            cluster.settings = cluster.settings.with("bootstrap.delay.ms", "0");
+            List<String> names = List.of("a", "b", "c");
+            for (String name : names) {
+                List<String> seeds = new ArrayList<>(names);
+                seeds.remove(name);
+                Collections.shuffle(seeds, random);
+                seeds.add(0, name);
+                cluster.after(random.nextLong(30 * MILLI), () -> {
+                    cluster.settings = cluster.settings.seeds(
+                            seeds.stream().map(each -> "sim-" + each).toArray(String[]::new));
+                    cluster.start(name)
+                            .joined()
+                            .thenRun(() -> cluster.history(name).add(name));
+                });
+            }
+            cluster.run(1_000);
+            cluster.awaitTogether("a", "b", "c");
+            cluster.await(
+                    "all entries, seed " + seed,
+                    () -> cluster.history("a").entries.size() == 3);
+        }
+    }
+
+    private void startWithDifferentSeeds(Random random) {
+        replaceCluster();
+        for (String name : List.of("a", "b", "c", "d")) {
+            List<String> seeds = new ArrayList<>(List.of("sim-a"));
+            Stream.of("sim-b", "sim-c", "sim-d")
+                    .filter(other -> random.nextBoolean())
+                    .forEach(seeds::add);
+            Collections.shuffle(seeds, random);
+            cluster.after(random.nextLong(3_000 * MILLI), () -> {
+                cluster.settings = cluster.settings.seeds(seeds.toArray(new String[0]));
+                cluster.start(name);
+            });
+        }
+    }
+
+    private void leave(String name) {
+        var left = cluster.group(name).leave();
+        cluster.await(name + " has left", left::isDone);
+        cluster.kill(name);
+    }
+}

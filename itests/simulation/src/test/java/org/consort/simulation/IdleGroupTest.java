@@ -1,0 +1,132 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
+import org.consort.host.base.wire.FrameKind;
+import org.consort.testkit.sim.SentFrame;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** With the default timeouts. */
+class IdleGroupTest extends Scenarios {
+
+    @BeforeEach
+    void setSeeds() {
+        cluster.seeds("n0");
+    }
+
+    private void start(int size) {
+        cluster.startAll(IntStream.range(0, size).mapToObj(i -> "n" + i).toArray(String[]::new));
+        cluster.run(3_000);
+    }
+
+    private long framesIn(long millis) {
+        return cluster.framesIn(millis, (from, to, frame) -> true);
+    }
+
+    /** Without the protocol's frames: a protocol keeps asking for a member that does not acknowledge entries. */
+    private long hostFramesIn(long millis) {
+        return cluster.framesIn(millis, (from, to, frame) -> SentFrame.bytes(frame).get(0) != FrameKind.PROTOCOL);
+    }
+
+    @Test
+    void a_link_carries_few_frames_also_when_a_member_hangs() {
+        assertFewFramesOnEachLink(3);
+    }
+
+    @Test
+    @Tag("full")
+    void a_link_of_a_large_group_carries_no_more_frames() {
+        assertFewFramesOnEachLink(24);
+    }
+
+    private void assertFewFramesOnEachLink(int size) {
+        start(size);
+        long links = size * (size - 1L);
+
+        long idle = framesIn(6_000);
+        assertTrue(idle <= 6 * 3.5 * links, idle + " frames");
+
+        cluster.pause("n1");
+        long excluding = framesIn(3_000);
+        assertEquals(size - 1, cluster.group("n0").view().size());
+        assertTrue(excluding <= 3 * 9 * links, excluding + " frames");
+    }
+
+    @Test
+    void entries_that_are_kept_for_a_silent_member_cause_no_additional_frames() {
+        cluster.settings = cluster.settings.with("suspicion.timeout.ms", "60000");
+        start(5);
+        cluster.pause("n4");
+        cluster.run(2_000);
+        long usual = hostFramesIn(5_000);
+
+        for (int i = 0; i < 100; i++) {
+            cluster.await("an entry", cluster.group("n0").submit(ByteBuffer.allocate(60_000))::isDone);
+        }
+        cluster.run(2_000);
+
+        // There may be fewer, because a frame of the protocol makes a heartbeat unnecessary.
+        long frames = hostFramesIn(5_000);
+        assertTrue(frames <= 1.1 * usual, frames + " frames instead of " + usual);
+    }
+
+    /** A lease lasts for 1.5 s. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 90, 180, 270, 360})
+    void a_silent_member_is_excluded_neither_much_sooner_nor_much_later(int phaseMillis) {
+        start(3);
+        cluster.run(60_000 + phaseMillis);
+        assertEquals(0, cluster.group("n0").statistics().number("pauses.own"));
+
+        cluster.pause("n2");
+        cluster.run(1_590);
+        assertEquals(3, cluster.group("n0").view().size());
+        cluster.run(1_000);
+        assertEquals(2, cluster.group("n0").view().size());
+    }
+
+    @Test
+    void an_entry_restores_the_usual_tick_at_every_member() {
+        start(3);
+
+        cluster.submit("n1", "wake up");
+
+        assertUsualTick("n0", "n1", "n2");
+    }
+
+    @Test
+    void a_missing_heartbeat_restores_the_usual_tick() {
+        start(3);
+        cluster.pause("n2");
+        cluster.run(900);
+
+        assertUsualTick("n0", "n1");
+    }
+
+    /** A new process at the first seed listens for members only briefly before it bootstraps a group. */
+    @Test
+    void members_keep_the_usual_tick_while_the_first_seed_is_missing() {
+        start(3);
+        cluster.await("the departure", cluster.group("n0").leave()::isDone);
+        cluster.node("n0").close();
+        cluster.run(60_000);
+
+        assertUsualTick("n1", "n2");
+    }
+
+    private void assertUsualTick(String... names) {
+        for (int i = 0; i < 5; i++) {
+            cluster.run(110);
+            for (String name : names) {
+                assertTrue(cluster.group(name).status().threadSilence().toMillis() <= 100, name);
+            }
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.consort.Group;
+import org.consort.host.base.wire.FrameKind;
+import org.junit.jupiter.api.Test;
+
+/** What a member shows while a sponsor limits its writes. */
+class LimitedWritesTest extends Scenarios {
+
+    @Test
+    void a_member_names_the_sponsor_until_the_request_expires() {
+        cluster.seeds("a");
+        cluster.startAll("a", "b");
+        Group b = cluster.group("b");
+        ByteBuffer frame = ByteBuffer.allocate(FrameKind.HEADER + Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        frame.put(0, (byte) FrameKind.THROTTLE).putLong(FrameKind.HEADER, 100_000);
+
+        cluster.jvm("b").receive(cluster.group("a").self(), frame);
+        cluster.run(200);
+
+        assertEquals(Group.State.ACTIVE, b.state());
+        assertTrue(b.stateDetail().contains("slowed down until a node that joins through a"), b.stateDetail());
+        cluster.run(1_000);
+        assertEquals("", b.stateDetail());
+    }
+}

@@ -1,0 +1,112 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.consort.GroupListener;
+import org.consort.MemberId;
+import org.consort.Message;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.consort.Statistics;
+import org.consort.View;
+import org.junit.jupiter.api.Test;
+
+/** What one member knows about all members. */
+class MemberStatisticsTest extends Scenarios {
+
+
+    @Test
+    void any_member_tells_how_the_others_fare() {
+        cluster.startAll("a", "b", "c");
+        cluster.await(
+                "round trips", () -> cluster.group("a").statistics().has("member.c.round.trip.us"));
+
+        Statistics told = cluster.group("a").statistics();
+        for (String name : List.of("b", "c")) {
+            assertTrue(told.flag("member." + name + ".link.to", false));
+            assertTrue(told.flag("member." + name + ".link.from", false));
+            assertEquals("false", told.text("member." + name + ".suspected"));
+            assertEquals(0, told.number("member." + name + ".behind"));
+        }
+    }
+
+    @Test
+    void who_lacks_entries_is_behind() {
+        cluster.startAll("a", "b", "c");
+        cluster.cut("a", "c");
+        cluster.cut("b", "c");
+        for (int i = 0; i < 5; i++) {
+            cluster.history("b").add("entry " + i);
+        }
+        cluster.await(
+                "c behind", () -> cluster.group("b").statistics().number("member.c.behind", 0) == 5);
+
+        assertEquals(0, cluster.group("b").statistics().number("member.a.behind"));
+    }
+
+    @Test
+    void why_a_member_has_left_is_known_when_the_view_without_it_is_told() {
+        cluster.startAll("a", "b", "c");
+        cluster.run(100);
+        List<String> reasons = new ArrayList<>();
+        cluster.group("a").listen(new GroupListener() {
+            @Override
+            public void onView(View view) {
+                Statistics told = cluster.group("a").statistics();
+                reasons.add(told.text("member.b.left", "-") + told.text("member.c.left", "-"));
+            }
+        });
+        cluster.await("the current view", () -> reasons.size() == 1);
+
+        cluster.kill("c");
+        cluster.await("the second view", () -> reasons.size() == 2);
+        cluster.group("b").leave();
+        cluster.await("three views", () -> reasons.size() == 3);
+
+        assertEquals(List.of("--", "-died", "leftdied"), reasons);
+    }
+
+    @Test
+    void listeners_hear_of_suspicions_with_the_reason() {
+        cluster.startAll("a", "b", "c");
+        List<String> heard = new ArrayList<>();
+        cluster.group("a").listen(new GroupListener() {
+            @Override
+            public void onSuspicion(MemberId member, boolean suspected, String why) {
+                heard.add(member.name() + suspected + !why.isEmpty());
+            }
+        });
+        cluster.pause("c");
+        cluster.awaitTogether("a", "b");
+
+        assertTrue(heard.contains("ctruetrue"), heard.toString());
+        assertEquals("silent", cluster.group("a").statistics().text("member.c.left"));
+    }
+
+    @Test
+    void who_wants_no_messages_gets_none() {
+        cluster.startAll("a");
+        List<Message> heard = new ArrayList<>();
+        cluster.group("a").listen(new GroupListener() {
+            @Override
+            public boolean wantsMessages() {
+                return false;
+            }
+
+            @Override
+            public void onMessage(Message message) {
+                heard.add(message);
+            }
+        });
+        CompletableFuture<Outcome<Receipt>> outcome =
+                Outcome.of(cluster.group("a").submit(ByteBuffer.allocate(1)));
+        cluster.await("an outcome", outcome::isDone);
+
+        assertEquals(List.of(), heard);
+    }
+}

@@ -1,0 +1,171 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Group;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.StackChangeResult;
+import org.consort.host.ConsortNode;
+import org.consort.host.HostInternals;
+import org.consort.host.member.LocalMember;
+import org.consort.testkit.sim.Fault;
+import org.junit.jupiter.api.Test;
+
+/** A protocol's bundle is updated while its group runs. */
+class ProtocolBundleUpdateTest extends Scenarios {
+
+
+    private CompletableFuture<Boolean> begin(String name) {
+        return cluster.release(name, cluster.jvm(name).module(Fault.Part.PROTOCOL, protocol));
+    }
+
+    private boolean bring(String name) {
+        return cluster.install(name, cluster.factory());
+    }
+
+    @Test
+    void nothing_is_lost_or_doubled_under_load_and_nobody_leaves() {
+        cluster.startAll("a", "b", "c");
+        List<MemberId> selves =
+                List.of(cluster.group("a").self(), cluster.group("b").self());
+        List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
+        for (int i = 0; i < 900; i++) {
+            String at = String.valueOf((char) ('a' + i % 3));
+            outcomes.add(cluster.history(at).add(at + i));
+            if (i % 100 == 50) {
+                // The leader, and a follower.
+                String who = i % 200 == 50 ? "a" : "b";
+                assertTrue(cluster.replaced(begin(who)));
+                outcomes.add(cluster.history(who).add("meanwhile " + i));
+                cluster.run(30);
+                assertTrue(bring(who));
+            }
+            cluster.run(1);
+        }
+        cluster.await("all outcomes", () -> outcomes.stream().allMatch(CompletableFuture::isDone));
+
+        outcomes.forEach(outcome -> assertInstanceOf(Outcome.Done.class, outcome.join()));
+        List<String> log = cluster.history("a").entries;
+        assertEquals(outcomes.size(), log.size());
+        assertEquals(outcomes.size(), log.stream().distinct().count());
+        assertEquals(log, cluster.history("b").entries);
+        cluster.await("c's log", () -> cluster.history("c").entries.equals(log));
+        assertEquals(
+                selves, List.of(cluster.group("a").self(), cluster.group("b").self()));
+        assertEquals(3, cluster.group("c").view().number(), "somebody left the view");
+        assertEquals(0, cluster.group("c").statistics().number("suspicions"));
+        assertEquals("", cluster.group("b").stateDetail());
+    }
+
+    @Test
+    void the_only_member_keeps_the_groups_state() {
+        cluster.start("a");
+        cluster.awaitTogether("a");
+        CompletableFuture<Outcome<ByteBuffer>> before = cluster.history("a").add("before");
+        cluster.await("an outcome", before::isDone);
+
+        assertTrue(cluster.replaced(begin("a")));
+        CompletableFuture<Outcome<ByteBuffer>> meanwhile = cluster.history("a").add("meanwhile");
+        cluster.run(20_000);
+        assertFalse(meanwhile.isDone());
+        assertTrue(bring("a"));
+
+        cluster.await("an outcome", meanwhile::isDone);
+        assertEquals(List.of("before", "meanwhile"), cluster.history("a").entries);
+        assertEquals(Group.State.ACTIVE, cluster.group("a").state());
+    }
+
+    @Test
+    void a_protocol_that_stays_away_makes_its_node_leave_and_rejoin_when_it_is_back() {
+        cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
+        cluster.startAll("a", "b");
+        MemberId before = cluster.group("b").self();
+        assertTrue(cluster.replaced(begin("b")));
+
+        cluster.await(
+                "the reason",
+                () -> cluster.group("b").stateDetail().contains("unavailable for more than replace.limit.ms=3000"));
+        // The other one is one of two, and continues nevertheless: it was told that this member has ended.
+        cluster.awaitTogether("a");
+        cluster.history("a").add("without b");
+        assertTrue(bring("b"));
+
+        cluster.awaitTogether("a", "b");
+        assertNotEquals(before, cluster.group("b").self());
+        assertEquals(List.of("without b"), cluster.history("b").entries);
+    }
+
+    @Test
+    void a_member_that_dies_while_the_protocol_is_away_is_removed_when_it_is_back() {
+        cluster.startAll("a", "b", "c");
+        assertTrue(cluster.replaced(begin("b")));
+        cluster.kill("a");
+        cluster.run(500);
+        assertEquals(3, cluster.group("c").view().size(), "this needs b");
+
+        assertTrue(bring("b"));
+
+        cluster.awaitTogether("b", "c");
+    }
+
+    @Test
+    void the_stack_can_be_changed_again_afterwards_and_who_joins_is_let_in() {
+        cluster.startAll("a", "b");
+        assertTrue(cluster.replaced(begin("b")));
+        assertTrue(bring("b"));
+
+        CompletableFuture<Outcome<StackChangeResult>> changed = Outcome.of(
+                cluster.group("b").admin().changeStack(cluster.narrowStack()));
+        cluster.await("an outcome", changed::isDone);
+
+        assertInstanceOf(Outcome.Done.class, changed.join());
+        cluster.start("c");
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    @Test
+    void a_protocol_that_vanishes_between_the_vote_for_it_and_its_epoch_is_waited_for() {
+        cluster.startAll("a", "b");
+        CompletableFuture<Outcome<StackChangeResult>> changed = Outcome.of(
+                cluster.group("a").admin().changeStack(cluster.narrowStack()));
+        LocalMember local = HostInternals.member(cluster.group("b"));
+        cluster.await("b's vote", () -> local.state().vote().pending().isPresent());
+        assertFalse(changed.isDone());
+        // The group has not been told yet.
+        Object old = cluster.jvm("b").module(Fault.Part.PROTOCOL, protocol);
+        cluster.jvm("b").uninstall(old);
+
+        cluster.await("an outcome", changed::isDone);
+        assertInstanceOf(Outcome.Done.class, changed.join());
+        CompletableFuture<Boolean> gone = ConsortNode.releaseModule(cluster.group("b"), old);
+        assertTrue(cluster.replaced(gone));
+        assertTrue(bring("b"));
+
+        CompletableFuture<Outcome<ByteBuffer>> after = cluster.history("b").add("after");
+        cluster.await("an outcome", after::isDone);
+        assertEquals(2, cluster.group("a").view().number(), "b left the view");
+    }
+
+    @Test
+    void a_member_that_is_cut_off_from_the_others_ends_and_retains_its_state() {
+        cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
+        cluster.startAll("a", "b", "c");
+        cluster.cut("b", "a");
+        cluster.cut("a", "b");
+        cluster.cut("b", "c");
+        cluster.cut("c", "b");
+
+        assertTrue(cluster.replaced(begin("b")));
+        assertEquals(Group.State.JOINING, cluster.group("b").state());
+        assertTrue(cluster.group("b").status().hasLastCopy());
+    }
+}

@@ -1,0 +1,366 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import org.consort.Force;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.StackChangeResult;
+import org.consort.View;
+import org.consort.host.ConsortNode;
+import org.consort.host.kernel.modules.InstalledProtocol;
+import org.consort.quorum.QuorumFactory;
+import org.consort.spi.MalformedException;
+import org.consort.spi.Settings;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.spi.protocol.UndeliveredTail;
+import org.consort.testkit.sim.Fault;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A protocol that throws exceptions does not take the group's state with it. */
+class ProtocolFailureTest extends Scenarios {
+
+    private static final ProtocolStack FAULTY = ProtocolStack.of("faulty");
+
+
+    /** Whether a node's protocol throws in a method. */
+    private BiPredicate<String, String> fails = (node, method) -> false;
+
+    private RuntimeException exception = new IllegalStateException("planted");
+
+    private boolean isDurable;
+
+    /** What the protocol claims to hold, by node. */
+    private final Map<String, UndeliveredTail> tails = new HashMap<>();
+
+    @BeforeEach
+    void installFaultyProtocol() {
+        cluster.extraProtocols = List.of( new InstalledProtocol(new Faulty(), Faulty.class.getName()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "start",
+                "linkUp",
+                "statistics",
+                "canSubmit",
+                "submit",
+                "flush",
+                "nextDeadlineNanos",
+                "start|stop|close"
+            })
+    void a_group_returns_to_its_previous_protocol(String methods) {
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        fails = (node, method) -> method.matches(methods);
+
+        cluster.group("a").admin().changeStack(FAULTY);
+
+        // Not every member need enter the new epoch: the others may fail before they acknowledge its beginning.
+        cluster.await("a failure", () -> cluster.groups.keySet().stream().anyMatch(this::hasFailed));
+        assertContinuesWith(protocol, "before");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 23, 46, 69, 92, 115, 138, 161, 184, 207, 230, 253})
+    void acknowledged_entries_survive_a_failure_under_load(int at) {
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        var changed = cluster.group("a").admin().changeStack(FAULTY);
+        cluster.await("the change", changed::isDone);
+        List<String> acknowledged = new ArrayList<>(cluster.history("a").entries);
+        int[] calls = {at};
+        fails = (node, method) -> calls[0]-- <= 0;
+        for (int i = 0; calls[0] >= 0; i++) {
+            String text = at + "/" + i;
+            cluster.history("abc".substring(i % 3, i % 3 + 1)).add(text).thenAccept(outcome -> {
+                if (outcome instanceof Outcome.Done) {
+                    acknowledged.add(text);
+                }
+            });
+            cluster.run(1);
+        }
+        cluster.await(
+                "the previous protocol",
+                () -> cluster.groups.values().stream()
+                        .allMatch(group -> group.stack().protocol().equals(protocol)));
+        assertContinuesWith(protocol, acknowledged.toArray(String[]::new));
+    }
+
+    @Test
+    void a_durable_protocol_may_fail_before_anything_is_on_disk() {
+        isDurable = true;
+        cluster.keepsFiles = true;
+        cluster.startAll("a");
+        cluster.submit("a", "before");
+        fails = (node, method) -> method.equals("checkpoint");
+        cluster.group("a").admin().changeStack(FAULTY);
+        awaitFailure("a");
+        cluster.start("b");
+        cluster.start("c");
+        assertContinuesWith(protocol, "before");
+    }
+
+    @Test
+    void a_joiner_that_was_ready_for_the_previous_stack_is_not_admitted_to_one_that_it_cannot_run() {
+        isDurable = true;
+        cluster.keepsFiles = true;
+        cluster.startAll("a");
+        cluster.keepsFiles = false;
+        cluster.setLatency(40);
+        Group joiner = cluster.start("b");
+        cluster.await("readiness", () -> joiner.stateDetail().contains("caught up and connected"));
+        // The sponsor records the joiner at its first request, and would admit it at the next.
+        cluster.run(41);
+
+        cluster.group("a").admin().changeStack(FAULTY);
+        cluster.run(3_000);
+
+        assertTrue(joiner.stateDetail().contains("needs a data directory"), joiner.stateDetail());
+        assertEquals(1, cluster.group("a").view().number());
+    }
+
+    /** After 10.5 s, the members are about to leave because of the model. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10_500})
+    void the_state_survives_while_a_model_is_being_updated(int awayMillis) {
+        cluster.startAll("a", "b", "c");
+        var changed = cluster.group("a").admin().changeStack(FAULTY);
+        cluster.await("the change", changed::isDone);
+        for (String name : List.of("a", "b", "c")) {
+            cluster.submit("c", "before " + name);
+            assertTrue(cluster.replaced(cluster.release(name, cluster.historyFactory(name))));
+        }
+        boolean[] isLeaving = {false};
+        fails = (node, method) -> isLeaving[0] |= node.equals("c") && method.equals("leave");
+        cluster.run(awayMillis);
+        fails = (node, method) -> true;
+        awaitFailure("c");
+        cluster.await(
+                "the end of all members",
+                () -> cluster.groups.values().stream().allMatch(group -> group.state() == Group.State.JOINING));
+
+        cluster.groups.forEach((name, group) -> {
+            ModelFactory next = new HistoryModel.Factory();
+            cluster.jvm(name).install(next);
+            cluster.replaced(ConsortNode.reconcileModules(group));
+        });
+
+        assertContinuesWith(protocol, "before a", "before b", "before c");
+    }
+
+    @Test
+    void the_state_survives_while_an_added_model_has_not_started() {
+        cluster.startAll("a");
+        cluster.submit("a", "before");
+        Group a = cluster.group("a");
+        cluster.install("a", AddedModelTest.LATE);
+        ((HistoryModel.NodeModel) a.get(Object.class)).now().misreadsIn = "viewChanged";
+        cluster.await("the raise", a.admin().raiseVersionLevels()::isDone);
+        cluster.await("the warning", () -> a.stateDetail().contains("'late' has not started"));
+        fails = (node, method) -> method.equals("start");
+        a.admin().changeStack(FAULTY);
+        cluster.await("advice", () -> a.stateDetail().contains("PROTOCOL --force"));
+        assertTrue(force(cluster.stack()).toString().contains("'late'"));
+
+        cluster.install("a", AddedModelTest.LATE);
+
+        assertInstanceOf(Outcome.Done.class, force(cluster.stack()));
+        assertEquals(List.of("before"), cluster.history("a").entries);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_broken_tail_does_not_cost_what_another_node_has_applied(boolean isBrokenAtBoth) {
+        cluster.startAll("a", "b", "c");
+        cluster.await("the change", cluster.group("a").admin().changeStack(FAULTY)::isDone);
+        cluster.submit("b", "before");
+        cluster.cutBoth("a", "b");
+        cluster.cutBoth("c", "b");
+        cluster.submit("c", "not at b");
+        cluster.history("a").add("only at one");
+        Predicate<String> hasApplied = node -> cluster.history(node).entries.contains("only at one");
+        cluster.await("the last entry", () -> hasApplied.test("a") || hasApplied.test("c"));
+        String ahead = hasApplied.test("a") ? "a" : "c";
+        String behind = ahead.equals("a") ? "c" : "a";
+        assertFalse(hasApplied.test(behind));
+        List<UndeliveredTail.Entry> broken =
+                List.of(new UndeliveredTail.Entered(cluster.group("b").view()));
+        tails.put("b", new UndeliveredTail(List.of(3L), broken));
+        tails.put(ahead, new UndeliveredTail(List.of(2L), isBrokenAtBoth ? broken : List.of()));
+        tails.put(behind, new UndeliveredTail(List.of(1L), List.of()));
+
+        fails = (node, method) -> !method.matches("salvage|stop|close");
+        List.of("a", "b", "c").forEach(this::awaitFailure);
+        cluster.heal();
+
+        assertContinuesWith(protocol, "before", "not at b", "only at one");
+    }
+
+    @Test
+    void only_a_frame_can_be_malformed() {
+        exception = new MalformedException("planted");
+        a_group_returns_to_its_previous_protocol("flush");
+    }
+
+    @Test
+    void the_others_continue_if_it_fails_at_one_member() {
+        bootstrapOnFaulty();
+        fails = (node, method) -> node.equals("c");
+        awaitFailure("c");
+        fails = (node, method) -> false;
+        assertContinuesWith("faulty", "before");
+    }
+
+    @Test
+    void without_a_previous_protocol_the_group_waits_for_an_operator() {
+        bootstrapOnFaulty();
+        fails = (node, method) -> true;
+        Group a = cluster.group("a");
+        cluster.await("advice", () -> a.stateDetail().contains("PROTOCOL --force"));
+        for (Group group : cluster.groups.values()) {
+            assertEquals(Group.State.JOINING, group.state());
+            assertTrue(group.status().has(Group.Condition.Kind.PROTOCOL_FAILED));
+            assertTrue(group.stateDetail().contains(Faulty.class.getName()), group::stateDetail);
+        }
+
+        assertInstanceOf(Outcome.NotExecuted.class, force(ProtocolStack.of("mistyped")));
+        assertInstanceOf(Outcome.NotExecuted.class, force(cluster.stack().with("mistyped", "1")));
+        assertInstanceOf(Outcome.Unknown.class, force(FAULTY));
+        cluster.await("advice", () -> a.stateDetail().contains("PROTOCOL --force"));
+        assertInstanceOf(Outcome.Done.class, force(cluster.stack()));
+
+        assertContinuesWith(protocol, "before");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"validate", "isDurable", "create"})
+    void a_factory_that_throws_gets_the_change_refused(String faulty) {
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        fails = (node, method) -> method.equals(faulty);
+        assertRefused(FAULTY, Faulty.class.getName());
+        assertContinuesWith(protocol, "before");
+    }
+
+    @Test
+    void a_protocol_that_has_failed_is_refused_until_it_is_updated() {
+        a_group_returns_to_its_previous_protocol("start");
+        assertRefused(FAULTY, "Update its bundle");
+        fails = (node, method) -> false;
+        cluster.groups.keySet().forEach(name -> cluster.install(name, new Faulty()));
+        var changed = cluster.group("a").admin().changeStack(FAULTY);
+        cluster.await("the change", changed::isDone);
+        assertContinuesWith("faulty", "before");
+    }
+
+    @Test
+    void the_faulty_bundle_may_be_removed_before_the_force() {
+        bootstrapOnFaulty();
+        fails = (node, method) -> true;
+        cluster.await("advice", () -> cluster.group("a").stateDetail().contains("PROTOCOL --force"));
+        cluster.groups.forEach((name, group) -> assertTrue(cluster.replaced(cluster.release(name, cluster.jvm(name).module(Fault.Part.PROTOCOL, "faulty")))));
+        cluster.run(60_000);
+        var forced = (StackChangeResult)
+                assertInstanceOf(Outcome.Done.class, force(cluster.stack())).value();
+        assertEquals(List.of(), forced.missing());
+        assertContinuesWith(protocol, "before");
+    }
+
+    private void assertRefused(ProtocolStack stack, String why) {
+        var outcome = Outcome.of(cluster.group("a").admin().changeStack(stack));
+        cluster.await("an outcome", outcome::isDone);
+        assertTrue(
+                assertInstanceOf(Outcome.NotExecuted.class, outcome.join())
+                        .toString()
+                        .contains(why),
+                outcome.join()::toString);
+    }
+
+    private Outcome<?> force(ProtocolStack stack) {
+        var outcome = Outcome.of(cluster.group("a").admin().changeStack(stack, Force.IF_BLOCKED));
+        cluster.await("an outcome", outcome::isDone);
+        return outcome.join();
+    }
+
+    private void bootstrapOnFaulty() {
+        cluster.settings = new GroupSettings("orders", "faulty", "sim", cluster.settings.seeds(), Map.of());
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+    }
+
+    private void awaitFailure(String node) {
+        cluster.await("the failure at " + node, () -> hasFailed(node));
+    }
+
+    private boolean hasFailed(String node) {
+        return cluster.group(node).statistics().number("protocol.failures") != 0;
+    }
+
+    private void assertContinuesWith(String protocol, String... entries) {
+        cluster.awaitTogether("a", "b", "c");
+        cluster.groups.forEach((name, group) -> {
+            cluster.submit(name, "after at " + name);
+            assertEquals(protocol, group.stack().protocol());
+            assertTrue(cluster.history(name).entries.containsAll(List.of(entries)), name);
+            assertFalse(group.status().has(Group.Condition.Kind.PROTOCOL_FAILED));
+        });
+    }
+
+    /** The protocol under test, or durable quorum, with exceptions. */
+    private final class Faulty implements ProtocolFactory {
+        @Override
+        public String type() {
+            return "faulty";
+        }
+
+        @Override
+        public void validate(Settings settings, View view) {
+            enter("", "validate");
+        }
+
+        @Override
+        public boolean isDurable(Settings settings) {
+            enter("", "isDurable");
+            return isDurable;
+        }
+
+        @Override
+        public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+            enter(self.name(), "create");
+            Protocol sound = isDurable
+                    ? new QuorumFactory().create(new Settings("faulty", Map.of("storage", "durable")), self, context)
+                    : cluster.factory().create(settings, self, context);
+            return AlteredProtocol.of(sound, method -> {
+                enter(self.name(), method);
+                return Optional.ofNullable(tails.get(self.name())).filter(tail -> method.equals("salvage"));
+            });
+        }
+
+        private void enter(String node, String method) {
+            if (fails.test(node, method)) {
+                throw exception;
+            }
+        }
+    }
+}

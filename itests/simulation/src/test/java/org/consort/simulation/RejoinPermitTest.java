@@ -1,0 +1,63 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import org.consort.host.RejoinPermit;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Test;
+
+class RejoinPermitTest extends Scenarios {
+
+
+    @Test
+    void one_member_at_a_time_may_leave_but_not_the_last() {
+        cluster.startAll("a", "b", "c");
+        assertTrue(request("b"));
+        assertFalse(request("a"));
+        assertFalse(request("c"));
+
+        cluster.group("b").leave();
+        cluster.awaitTogether("a", "c");
+        assertTrue(request("a"));
+        assertFalse(request("c"));
+
+        cluster.group("a").leave();
+        cluster.awaitTogether("c");
+        assertFalse(request("c"));
+    }
+
+    @Test
+    void a_permit_outlasts_the_death_of_the_oldest_member() {
+        cluster.startAll("a", "b", "c");
+        assertTrue(request("b"));
+
+        cluster.kill("a");
+        cluster.awaitTogether("b", "c");
+
+        assertFalse(request("c"));
+    }
+
+    @RepeatedTest(30)
+    void at_most_one_other_member_may_leave_at_any_moment_while_the_oldest_one_does(RepetitionInfo moment) {
+        cluster.startAll("a", "b", "c");
+        assertTrue(request("a"));
+        cluster.group("a").leave();
+        AtomicInteger steps = new AtomicInteger(moment.getCurrentRepetition());
+        cluster.await("the moment", () -> steps.decrementAndGet() <= 0);
+
+        var b = RejoinPermit.request(cluster.group("b"));
+        var c = RejoinPermit.request(cluster.group("c"));
+
+        cluster.await("both answers", () -> b.isDone() && c.isDone());
+        assertFalse(b.join() && c.join());
+    }
+
+    private boolean request(String node) {
+        var granted = RejoinPermit.request(cluster.group(node));
+        cluster.await("an answer", granted::isDone);
+        return granted.join();
+    }
+}

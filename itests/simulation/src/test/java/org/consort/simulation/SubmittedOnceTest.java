@@ -1,0 +1,124 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Delivery;
+import org.consort.GroupListener;
+import org.consort.Message;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.junit.jupiter.api.Test;
+
+/** Messages with an id are delivered once, whoever submits them again. */
+class SubmittedOnceTest extends Scenarios {
+
+
+    private List<Message> receivedBy(String name) {
+        List<Message> heard = new ArrayList<>();
+        cluster.group(name).listen(new GroupListener() {
+            @Override
+            public void onMessage(Message message) {
+                heard.add(message);
+            }
+        });
+        return heard;
+    }
+
+    private Receipt submit(String at, String text, String id) {
+        CompletableFuture<Outcome<Receipt>> outcome =
+                Outcome.of(cluster.group(at).submit(bytes(text), id));
+        cluster.await("an outcome", outcome::isDone);
+        return assertInstanceOf(Outcome.Done.class, outcome.join()).receipt();
+    }
+
+    private static ByteBuffer bytes(String text) {
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The last of them follows every possible duplicate. */
+    private void assertReceived(List<String> texts, List<Message> heard) {
+        String last = texts.get(texts.size() - 1);
+        cluster.await("the last message", () -> texts(heard).contains(last));
+        assertEquals(texts, texts(heard));
+    }
+
+    private static List<String> texts(List<Message> heard) {
+        return heard.stream()
+                .map(each -> each.id().orElse("-") + ":"
+                        + StandardCharsets.UTF_8.decode(each.payload()).toString())
+                .toList();
+    }
+
+    @Test
+    void a_retry_at_another_member_is_acknowledged_with_the_first_receipt() {
+        cluster.startAll("a", "b", "c");
+        List<Message> heard = receivedBy("c");
+        Receipt first = submit("a", "hello", "order-1");
+
+        assertEquals(first, submit("b", "hello", "order-1"));
+        assertEquals(first, submit("a", "hello", "order-1"));
+        submit("b", "world", "order-2");
+        assertReceived(List.of("order-1:hello", "order-2:world"), heard);
+        assertEquals(first, heard.get(0).receipt());
+    }
+
+    @Test
+    void the_ids_outlive_who_submitted_them_and_are_known_to_who_joins() {
+        cluster.startAll("a", "b");
+        Receipt first = submit("b", "hello", "order-1");
+        cluster.start("c");
+        cluster.awaitTogether("a", "b", "c");
+        List<Message> heard = receivedBy("a");
+        cluster.kill("b");
+        cluster.awaitTogether("a", "c");
+
+        assertEquals(first, submit("c", "hello", "order-1"));
+        submit("c", "end", "order-2");
+        assertReceived(List.of("order-2:end"), heard);
+    }
+
+    @Test
+    void large_messages_and_empty_ones_are_delivered_once_too() {
+        cluster.startAll("a", "b", "c");
+        List<Message> heard = receivedBy("c");
+        String large = "x".repeat(300_000);
+        Receipt first = submit("a", large, "large");
+
+        assertEquals(first, submit("b", large, "large"));
+        submit("b", "", "empty");
+        assertReceived(List.of("large:" + large, "empty:"), heard);
+    }
+
+    @Test
+    void without_an_id_each_submission_is_a_message_of_its_own() {
+        cluster.startAll("a", "b", "c");
+        List<Message> heard = receivedBy("c");
+        for (int i = 0; i < 2; i++) {
+            CompletableFuture<Outcome<Receipt>> outcome =
+                    Outcome.of(cluster.group("a").submit(bytes("again"), Delivery.ATOMIC));
+            cluster.await("an outcome", outcome::isDone);
+        }
+        submit("a", "end", "end");
+        assertReceived(List.of("-:again", "-:again", "end:end"), heard);
+        assertEquals(Optional.empty(), heard.get(0).id());
+    }
+
+    @Test
+    void an_id_that_is_none_is_refused() {
+        cluster.startAll("a");
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> Outcome.of(cluster.group("a").submit(bytes("x"), "no id")));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> Outcome.of(cluster.group("a").submit(bytes("x"), "")));
+    }
+}

@@ -1,0 +1,229 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.host.ConsortNode;
+import org.consort.spi.transport.Transport;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A transport's bundle is updated while its group runs. */
+class TransportBundleUpdateTest extends Scenarios {
+
+
+    private boolean take(String name) {
+        Transport old = cluster.transport(name, "sim");
+        boolean gone = cluster.replaced(cluster.release(name, old));
+        old.close();
+        return gone;
+    }
+
+    private boolean bring(String name) {
+        cluster.jvm(name).openTransport("sim", "sim");
+        return cluster.replaced(ConsortNode.reconcileModules(cluster.group(name)));
+    }
+
+    @Test
+    void a_member_is_there_again_as_the_same_after_more_than_the_timeout_of_suspicion() {
+        cluster.startAll("a", "b", "c");
+        List<MemberId> selves =
+                List.of(cluster.group("a").self(), cluster.group("b").self());
+        for (int i = 0; i < 6; i++) {
+            String who = i % 2 == 0 ? "a" : "b";
+            assertTrue(take(who));
+            assertEquals(Group.State.BLOCKED, cluster.group(who).state());
+            cluster.run(2_500);
+            assertTrue(bring(who));
+            cluster.run(500);
+            for (String name : List.of("a", "b", "c")) {
+                CompletableFuture<Outcome<ByteBuffer>> outcome =
+                        cluster.history(name).add(name + i);
+                cluster.await("an outcome", outcome::isDone);
+                assertInstanceOf(Outcome.Done.class, outcome.join());
+            }
+        }
+
+        cluster.await("equal logs", this::areEqual);
+        assertEquals(18, cluster.history("a").entries.size());
+        assertEquals(
+                selves, List.of(cluster.group("a").self(), cluster.group("b").self()));
+        assertEquals(3, cluster.group("c").view().number(), "somebody left the view");
+        assertEquals(Group.State.ACTIVE, cluster.group("b").state());
+    }
+
+    @Test
+    void a_group_that_waits_for_an_update_names_the_member_and_does_not_blame_the_protocol() {
+        assumeRing("the quorum protocol reports by itself that it has no leader");
+        cluster.startAll("a", "b");
+        assertTrue(take("b"));
+
+        cluster.history("a").add("waits");
+        cluster.run(6_000);
+
+        String detail = cluster.group("a").stateDetail();
+        assertEquals(Group.State.BLOCKED, cluster.group("a").state());
+        assertTrue(detail.contains("waits for [b]") && !detail.contains("may have failed"), detail);
+    }
+
+    private boolean areEqual() {
+        List<String> log = cluster.history("a").entries;
+        return cluster.history("b").entries.equals(log)
+                && cluster.history("c").entries.equals(log);
+    }
+
+    @Test
+    void a_transport_that_stays_away_makes_its_node_leave_and_rejoin_when_it_is_back() {
+        cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
+        cluster.startAll("a", "b", "c");
+        MemberId before = cluster.group("b").self();
+        assertTrue(take("b"));
+
+        cluster.awaitTogether("a", "c");
+        cluster.await(
+                "the reason",
+                () -> cluster.group("b").stateDetail().contains("unavailable for more than replace.limit.ms=3000"));
+        assertTrue(bring("b"));
+
+        cluster.awaitTogether("a", "b", "c");
+        assertNotEquals(before, cluster.group("b").self());
+    }
+
+    @Test
+    void a_node_rejoins_although_its_state_can_not_be_retained() {
+        cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
+        cluster.startAll("a", "b", "c");
+        cluster.history("b").lacksClass = true;
+        assertTrue(take("b"));
+        cluster.await("b rejoins", () -> cluster.group("b").state() == Group.State.JOINING);
+
+        assertTrue(bring("b"));
+
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    /** Its state could prevail over a correct one with fewer entries. */
+    @Test
+    void an_ejected_member_does_not_retain_its_state_when_its_update_fails() {
+        cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
+        cluster.startAll("a", "b", "c");
+        cluster.submit("b", "eject a");
+        cluster.await("a is ejected", () -> cluster.history("a").entries.contains("eject a"));
+        assertTrue(take("a"));
+
+        cluster.await("a rejoins", () -> cluster.group("a").state() == Group.State.JOINING);
+
+        assertFalse(ConsortNode.hasLastCopy(cluster.group("a")));
+        assertTrue(bring("a"));
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    @Test
+    void one_of_two_that_stayed_away_for_too_long_can_come_back() {
+        cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
+        cluster.startAll("a", "b");
+        assertTrue(take("b"));
+        cluster.awaitTogether("a");
+
+        assertTrue(bring("b"));
+
+        cluster.awaitTogether("a", "b");
+    }
+
+    @Test
+    void who_can_not_tell_everybody_that_it_closes_its_port_ends_its_incarnation_first() {
+        cluster.startAll("a", "b", "c");
+        MemberId before = cluster.group("b").self();
+        cluster.cutBoth("b", "c");
+
+        assertTrue(take("b"));
+
+        assertNotEquals(before, cluster.group("b").self());
+        cluster.awaitTogether("a", "c");
+        cluster.heal();
+        assertTrue(bring("b"));
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    /** Found in containers with the fourth update in a second: it gave up when the timeout of the first one expired. */
+    @Test
+    void a_node_without_its_last_transport_asks_the_group_on_the_transport_of_the_seeds() {
+        cluster.transports = List.of("sim", "other");
+        cluster.startAll("a", "b", "c");
+        moveTo("other");
+        cluster.awaitTogether("a", "b", "c");
+        Transport old = cluster.transport("c", "other");
+        assertTrue(cluster.replaced(cluster.release("c", old)));
+        old.close();
+        cluster.awaitTogether("a", "b");
+        cluster.await(
+                "c's search", () -> cluster.group("c").stateDetail().contains("this node does not have"));
+
+        moveTo("sim");
+
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    private void moveTo(String transport) {
+        Group a = cluster.group("a");
+        CompletableFuture<?> moved = a.admin().changeStack(a.stack().over(transport));
+        cluster.await("the move", moved::isDone);
+        moved.join();
+        cluster.run(1_000);
+    }
+
+    @Test
+    void the_timeout_of_an_earlier_update_does_not_end_a_later_one() {
+        cluster.startAll("a", "b", "c");
+        MemberId before = cluster.group("b").self();
+        assertTrue(take("b"));
+        assertTrue(bring("b"));
+        cluster.run(4_500);
+        cluster.cutBoth("b", "c");
+        Transport old = cluster.transport("b", "sim");
+        CompletableFuture<Boolean> gone = cluster.release("b", old);
+        cluster.run(1_000);
+        cluster.heal();
+        assertTrue(cluster.replaced(gone));
+        old.close();
+        assertTrue(bring("b"));
+        cluster.run(500);
+
+        assertEquals(before, cluster.group("b").self());
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, a", "a b, b", "a b c, a b", "a b c, a b c"})
+    void the_state_survives_when_members_change_their_addresses(String members, String moving) {
+        String[] all = members.split(" ");
+        List<String> moved = List.of(moving.split(" "));
+        cluster.startAll(all);
+        cluster.submit("a", "before");
+
+        moved.forEach(name -> assertTrue(take(name)));
+        moved.forEach(name -> cluster.jvm(name).changeHost("new." + name));
+        moved.forEach(name -> assertTrue(bring(name)));
+        cluster.run(3_000);
+        List<String> seeds = Stream.of(all)
+                .map(name -> (moved.contains(name) ? "sim-new." : "sim-") + name)
+                .toList();
+        cluster.groups.values().forEach(group -> ConsortNode.seeds(group, seeds));
+
+        cluster.awaitTogether(all);
+        for (String name : all) {
+            assertEquals(List.of("before"), cluster.history(name).entries);
+        }
+    }
+}

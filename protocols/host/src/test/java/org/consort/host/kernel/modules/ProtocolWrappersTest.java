@@ -1,0 +1,20 @@
+package org.consort.host.kernel.modules;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.lang.reflect.Method;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ProtocolWrappersTest {
+
+    /** The compiler does not notice a missing default method. */
+    @ParameterizedTest
+    @ValueSource(strings = {"GuardedProtocol", "GuardedContext", "InstalledProtocol"})
+    void a_wrapper_passes_on_every_method(String wrapper) throws ClassNotFoundException {
+        for (Method method :
+                Class.forName("org.consort.host.kernel.modules." + wrapper).getMethods()) {
+            assertFalse(method.isDefault(), method.getName());
+        }
+    }
+}
