@@ -49,17 +49,6 @@
       <groupId>org.consort</groupId>
       <artifactId>consort-aeron</artifactId>
       <scope>runtime</scope>
-      <exclusions>
-        <!-- They are in aeron-all, which the adapter needs. -->
-        <exclusion>
-          <groupId>io.aeron</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.agrona</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -98,16 +87,6 @@
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups-raft</artifactId>
       <version>${jgroups-raft.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.aeron</groupId>
-      <artifactId>aeron-all</artifactId>
-      <version>${aeron.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>

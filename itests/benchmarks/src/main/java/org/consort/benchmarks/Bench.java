@@ -13,12 +13,9 @@ import java.util.List;
 public final class Bench {
 
     private static final String USAGE = """
-            PEER WORK SIZE [N] [k=v...]     one run; PEER: consort consort-quorum consort-ratis consort-api ring jgroups-tcp jgroups-tcp-seq2 jgroups-raft ratis aeron zookeeper etcd hazelcast
+            PEER WORK SIZE [N] [k=v...]     one run; PEER: consort consort-quorum consort-ratis consort-api ring jgroups-tcp jgroups-tcp-seq2 jgroups-raft zookeeper etcd hazelcast
                                             WORK: all one lat fail pause cut switch put cas lock read
-            raw WORK SIZE [k=v...]          WORK: tcp-rtt netty-rtt aeron-rtt tcp-stream netty-stream
-            http WORK [k=v...]              WORK: submit put get mixed
             idle PEER [k=v...]              PEER: consort jgroups consort-etcd etcd
-            scale PEER N [k=v...]           a large group in two processes
             compare [NAME|JAR...] [k=v...]  protocols beside ring and quorum; keys: members seed processes warm meas jvm out
             summary < LINES                 medians
             page RESULTS FOLDER             medians as a page with a picture
@@ -86,23 +83,15 @@ public final class Bench {
     }
 
     private static Run runOf(List<String> words, RunFolders folders) {
-        List<String> rest = words.stream().skip(1).toList();
-        return switch (words.isEmpty() ? "" : words.get(0)) {
-            case "raw" -> RawRun.of(rest, folders)::run;
-            case "http" -> HttpRun.of(rest, folders)::run;
-            case "idle" -> IdleRun.of(rest, folders)::run;
-            case "scale" -> {
-                ScaleRun scale = new ScaleRun(rest);
-                yield () -> scale.run(folders);
-            }
-            default -> new GroupRun(RunPlan.of(words), folders)::run;
-        };
+        return words.indexOf("idle") == 0
+                ? IdleRun.of(words.subList(1, words.size()), folders)::run
+                : new GroupRun(RunPlan.of(words), folders)::run;
     }
 
     /** Identifies the run of a batch that failed. */
     private static ResultLine kindOf(List<String> words) {
         ResultLine line = new ResultLine().add("peer", words.get(0)).add("work", words.get(1));
-        if (!words.get(0).matches("http|idle")) {
+        if (!words.get(0).equals("idle")) {
             line.add("size", words.get(2));
         }
         words.stream()

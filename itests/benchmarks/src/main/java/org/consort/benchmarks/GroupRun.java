@@ -27,10 +27,7 @@ final class GroupRun {
      * @throws IOException if the group did not come up, or a member failed that was not to be killed
      */
     ResultLine run() throws IOException, InterruptedException {
-        Ballast ballast =
-                new Ballast(folders.data().resolve("ballast"), plan.options().number("ballast", 0));
         folders.create();
-        ballast.fill();
         try (MemberProcesses members = MemberProcesses.start(plan, folders)) {
             if (plan.work().isSilence()) {
                 return head().addAll(new SilenceWork(plan, members).run());
@@ -41,7 +38,6 @@ final class GroupRun {
             for (int i = 0; i < members.size(); i++) {
                 members.send(i, "GO " + start + " " + (sender == NOBODY || sender == i));
             }
-            ballast.free(start, plan.warmNanos() + plan.measuredNanos());
             ResultLine line = head();
             if (plan.work() == Work.FAIL) {
                 return line.addAll(new FailureWork(plan, members, leader).run(start));

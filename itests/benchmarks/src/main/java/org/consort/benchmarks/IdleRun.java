@@ -104,11 +104,11 @@ final class IdleRun {
 
     /** Containers with the settings of {@code docs/reference/etcd.md}. */
     private void startContainers(ProcessCluster nodes) throws IOException, InterruptedException {
-        Path script = HttpNode.script();
-        int port = RunFolders.freePorts(STORE_NODES + HttpNode.HTTP_OFFSET / MemberLocation.PORTS);
+        Path script = NodeHomes.script();
+        int port = RunFolders.freePorts(STORE_NODES + NodeHomes.HTTP_OFFSET / MemberLocation.PORTS);
         for (int i = 0; i < STORE_NODES; i++) {
             MemberLocation node = location(i, port);
-            HttpNode.create(script, node.folder(), node.port(EtcdAdapter.SERVERS), node.port(0, EtcdAdapter.SERVERS));
+            NodeHomes.create(script, node.folder(), node.port(EtcdAdapter.SERVERS), node.port(0, EtcdAdapter.SERVERS));
             Files.writeString(node.folder().resolve("etc/org.consort.group-main.cfg"), """
                     protocol = quorum
                     quorum.storage = durable

@@ -21,8 +21,6 @@ enum Product {
     JGROUPS_SEQUENCER("jgroups-tcp", JGroupsAdapter.with("SEQUENCER"), true, JGroupsStack.OPTIONS),
     JGROUPS_SEQUENCER2("jgroups-tcp-seq2", JGroupsAdapter.with("SEQUENCER2"), true, JGroupsStack.OPTIONS),
     JGROUPS_RAFT("jgroups-raft", JGroupsRaftAdapter::new, true, JGroupsRaftAdapter.OPTIONS),
-    RATIS("ratis", RatisAdapter::new, true, Set.of()),
-    AERON("aeron", AeronAdapter::new, true, AeronAdapter.OPTIONS),
     ZOOKEEPER("zookeeper", ZooKeeperAdapter::new, true, ZooKeeperAdapter.OPTIONS),
     HAZELCAST("hazelcast", (location, sink) -> new HazelcastAdapter(location), true, HazelcastAdapter.OPTIONS),
     ETCD("etcd", (location, sink) -> new EtcdAdapter(location), true, Set.of());
@@ -50,7 +48,7 @@ enum Product {
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("unknown peer '" + word + "': one of "
                         + Arrays.stream(values()).map(Product::word).collect(Collectors.joining(", "))
-                        + ", raw is needed"));
+                        + " is needed"));
     }
 
     String word() {
@@ -88,17 +86,12 @@ enum Product {
         if (size >= HUGE_MESSAGE) {
             return HUGE_WINDOW;
         }
-        return switch (this) {
-            case RING -> 128;
-            case AERON -> 64;
-            default -> 256;
-        };
+        return this == RING ? 128 : 256;
     }
 
     /** The JVM flags that this product needs in addition to the common ones. */
     List<String> jvmFlags() {
         return switch (this) {
-            case AERON -> AeronAdapter.JVM_FLAGS;
             case JGROUPS_SEQUENCER, JGROUPS_SEQUENCER2, JGROUPS_RAFT -> JGroupsStack.JVM_FLAGS;
             default -> List.of();
         };

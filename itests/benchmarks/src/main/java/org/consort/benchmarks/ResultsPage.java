@@ -8,13 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import org.consort.benchmarks.BarChart.Bar;
 import org.consort.benchmarks.BarChart.Category;
 import org.consort.benchmarks.BarChart.Panel;
-import org.consort.benchmarks.ScaleChart.Plot;
-import org.consort.benchmarks.ScaleChart.Point;
 
 /** Writes the results of a batch: {@code performance.md}, its chart and the raw lines. */
 final class ResultsPage {
@@ -26,17 +23,14 @@ final class ResultsPage {
             Map.entry("consort", "Consort, ring"),
             Map.entry("consort-quorum", "Consort, quorum"),
             Map.entry("consort-ratis", "Consort, Ratis"),
-            Map.entry("ratis", "Ratis over gRPC"),
             Map.entry("consort-api", "Consort, ring"),
             Map.entry("ring", "bare ring, no order"),
             Map.entry("jgroups-tcp", "JGroups SEQUENCER"),
             Map.entry("jgroups-tcp-seq2", "JGroups SEQUENCER2"),
-            Map.entry("aeron", "Aeron Cluster"),
             Map.entry("jgroups", "JGroups"),
             Map.entry("consort-etcd", "Consort, etcd front end"),
             Map.entry("hazelcast", "Hazelcast"),
-            Map.entry("zookeeper", "ZooKeeper"),
-            Map.entry("raw", "Netty alone, round trip"));
+            Map.entry("zookeeper", "ZooKeeper"));
 
     private static final String BEFORE = """
             # Performance
@@ -106,28 +100,10 @@ final class ResultsPage {
             |---|---|---|---|---|---|---|
             """;
 
-    private static final String SCALE = """
-
-            ## By the size of the group
-
-            All members send 1 KiB. Then the group rests, its leader gets SIGSTOP, and one member sends a message. All members
-            [share the same cores](../internals/benchmarks.md#large-groups), so twice the members can at best order half the messages.
-            JGroups waits 40 s for a member that hangs, so its wait is not shown. These JVMs had 2 to 6 GiB of heap, and limited inlining.
-            With simulated machines and the defaults, the wait is [at most 400 ms](guarantees.md#when-a-member-hangs) at every size.
-
-            ![Throughput and failover time by the size of the group](performance-scale.svg)
-
-            | | members | messages per second | wait, ms | runs | options |
-            |---|---|---|---|---|---|
-            """;
-
     private static final String MEMBERS = "3";
 
     /** The middle of an early measurement. */
     private static final long EARLY_MILLIS = 15_000;
-
-    /** The hardware limits, which no product can exceed. */
-    private static final List<String> LIMITS = List.of("ring", "raw");
 
     /** A set of comparable runs, and the value to compare. */
     private record Topic(String title, String work, String size, String measured, Kind kind) {
@@ -137,8 +113,7 @@ final class ResultsPage {
         }
 
         boolean isOf(ResultLine run) {
-            boolean isLimit = work.equals("lat") && run.text("work").equals("netty-rtt");
-            return (isLimit || run.text("work").equals(work))
+            return run.text("work").equals(work)
                     && run.text(kind == Kind.IDLE ? "groups" : "size").equals(size)
                     && run.has(measured)
                     && Kind.of(run) == kind;
@@ -328,7 +303,6 @@ final class ResultsPage {
                 }
             }
         }
-        tables.append(page.scale(folder));
         if (tables.isEmpty() && links.isEmpty()) {
             throw new IllegalArgumentException(
                     results + " has no run of " + THROUGHPUT.title() + ", or any other that is shown");
@@ -342,42 +316,6 @@ final class ResultsPage {
                         + AFTER);
         Files.writeString(folder.resolve("performance.svg"), BarChart.draw(panels));
         Files.write(folder.resolve("performance.txt"), lines);
-    }
-
-    /** Writes the chart of large groups, and returns their section. Empty if there was no such run. */
-    private String scale(Path folder) throws IOException {
-        List<Point> rates = new ArrayList<>();
-        List<Point> waits = new ArrayList<>();
-        StringBuilder rows = new StringBuilder();
-        List<ResultLine> runs = summary.lines().stream()
-                .map(ResultLine::parse)
-                .filter(run -> run.text("work").equals("scale") && run.has("msgs_s"))
-                .sorted(Comparator.comparing(ResultsPage::name).thenComparingLong(run -> run.count("n")))
-                .toList();
-        for (ResultLine run : runs) {
-            OptionalDouble wait = run.has("wait_ms")
-                    ? OptionalDouble.of(Double.parseDouble(median(run, "wait_ms")))
-                    : OptionalDouble.empty();
-            Point point = new Point(name(run), (int) run.count("n"), Double.parseDouble(median(run, "msgs_s")));
-            rates.add(point);
-            wait.ifPresent(millis -> waits.add(new Point(point.product(), point.members(), millis)));
-            rows.append("| %s | %d | %s | %s | %s | %s |%n"
-                    .formatted(
-                            point.product(),
-                            point.members(),
-                            BarChart.format(point.value()),
-                            wait.isPresent() ? BarChart.format(wait.getAsDouble()) : "",
-                            run.text("runs"),
-                            options(run)));
-        }
-        if (rates.isEmpty()) {
-            return "";
-        }
-        String chart = ScaleChart.draw(
-                "Throughput and failover time by the size of the group",
-                List.of(new Plot("Messages per second", rates), new Plot("Wait after the leader hangs, ms", waits)));
-        Files.writeString(folder.resolve("performance-scale.svg"), chart);
-        return SCALE + rows;
     }
 
     private static String name(ResultLine run) {
@@ -494,7 +432,7 @@ final class ResultsPage {
 
         return new Bar(
                 name(run) + variant(run) + topic.kind().labelSuffix(run) + (isInHost(run) ? ", in the host" : ""),
-                peer.startsWith("consort") ? Category.OURS : LIMITS.contains(peer) ? Category.LIMIT : Category.OTHERS,
+                peer.startsWith("consort") ? Category.OURS : peer.equals("ring") ? Category.LIMIT : Category.OTHERS,
                 Double.parseDouble(values[1]),
                 Double.parseDouble(values[0]),
                 Double.parseDouble(values[2]));

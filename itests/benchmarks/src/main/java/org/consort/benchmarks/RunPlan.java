@@ -26,7 +26,6 @@ record RunPlan(Product product, Work work, int size, int members, Options option
             "victim",
             "limit",
             "fd",
-            "ballast",
             "disk",
             "memory",
             "switches",

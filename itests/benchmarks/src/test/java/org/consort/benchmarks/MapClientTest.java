@@ -32,7 +32,7 @@ class MapClientTest {
 
     @Test
     void a_client_misses_an_acknowledged_write_that_is_gone() {
-        MapClient client = new MapClient(map, RunPlan.of(List.of("aeron", "cas", "64")), 0, 3);
+        MapClient client = new MapClient(map, RunPlan.of(List.of("jgroups-tcp", "cas", "64")), 0, 3);
         client.latencies().measure(true);
         client.start(System.nanoTime());
         Await.until(LIMIT, "each key to be written twice", () -> client.done() > 200);

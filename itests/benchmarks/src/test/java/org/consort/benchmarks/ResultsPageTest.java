@@ -21,14 +21,13 @@ class ResultsPageTest {
                 List.of(
                         "# machine 2 cores, of the test",
                         "peer=consort work=all size=1024 n=3 msgs_s=900 cpu_us_op=2.0 order=same",
-                        "peer=aeron work=all size=1024 n=3 window=256 msgs_s=200 cpu_us_op=9.0 order=same",
-                        "disturbed peer=aeron work=all size=1024 n=3 window=256 msgs_s=1 cpu_us_op=9.0 order=same",
+                        "peer=jgroups-tcp work=all size=1024 n=3 window=256 msgs_s=200 cpu_us_op=9.0 order=same",
+                        "disturbed peer=jgroups-tcp work=all size=1024 n=3 window=256 msgs_s=1 cpu_us_op=9.0 order=same",
                         "peer=consort work=all size=1024 n=3 msgs_s=1100 cpu_us_op=2.0 order=same",
                         "peer=consort work=all size=1024 n=3 msgs_s=1000 cpu_us_op=2.0 alloc_b_op=40 stopped_max_ms=3.1 order=same",
                         "peer=consort work=all size=1024 n=5 msgs_s=500 cpu_us_op=4.0 order=same",
                         "peer=consort-quorum work=lat size=1024 n=3 sender=leader window=1 msgs_s=9 p50_us=60 cpu_us_op=2",
-                        "peer=aeron work=lat size=1024 n=3 window=1 msgs_s=9 p50_us=150 cpu_us_op=2",
-                        "peer=raw work=netty-rtt size=1024 msgs_s=9 p50_us=33",
+                        "peer=jgroups-tcp work=lat size=1024 n=3 window=1 msgs_s=9 p50_us=150 cpu_us_op=2",
                         "peer=consort work=all size=1024 n=3 rate=5000 msgs_s=5000 p50_us=70 cpu_us_op=2.0 order=same"));
 
         ResultsPage.write(results, folder);
@@ -38,16 +37,15 @@ class ResultsPageTest {
         assertTrue(page.contains("one machine, 2 cores, of the test."), page);
         assertTrue(
                 page.contains("| Consort, ring, in the host | 1,000 | 900 … 1,100 | 2.00 | 40.0 | 3.10 | 3 |"), page);
-        assertTrue(page.contains("| Aeron Cluster | 200 | 200 … 200 | 9.00 |  |  | 1 | `window=256` |"), page);
-        assertTrue(page.contains("| 1,000 (Consort, ring, in the host) | 200 (Aeron Cluster) | **5.0** |"), page);
+        assertTrue(page.contains("| JGroups SEQUENCER | 200 | 200 … 200 | 9.00 |  |  | 1 | `window=256` |"), page);
+        assertTrue(page.contains("| 1,000 (Consort, ring, in the host) | 200 (JGroups SEQUENCER) | **5.0** |"), page);
         assertTrue(
                 page.contains(
-                        "| 60.0 (Consort, quorum, from the leader, in the host) | 150 (Aeron Cluster) | **2.5** |"),
+                        "| 60.0 (Consort, quorum, from the leader, in the host) | 150 (JGroups SEQUENCER) | **2.5** |"),
                 page);
-        assertTrue(page.contains("| Netty alone, round trip | 33.0"), page);
         assertTrue(page.contains("| Consort, ring, 5 members, in the host | 500 |"), page);
         assertTrue(page.contains("| Consort, ring, 5,000/s, in the host | 70"), page);
-        assertTrue(page.indexOf("Aeron Cluster |") < page.indexOf("Consort, ring, in the host |"), page);
+        assertTrue(page.indexOf("JGroups SEQUENCER |") < page.indexOf("Consort, ring, in the host |"), page);
         assertTrue(picture.contains("class=\"ours\"") && picture.contains(">1,000</text>"), picture);
     }
 
@@ -99,7 +97,7 @@ class ResultsPageTest {
     }
 
     @Test
-    void idle_nodes_early_rates_and_large_groups_have_their_own_sections_also_where_consort_loses() throws Exception {
+    void idle_nodes_and_early_rates_have_their_own_sections_also_where_consort_loses() throws Exception {
         Path results = Files.write(
                 folder.resolve("results"),
                 List.of(
@@ -108,9 +106,7 @@ class ResultsPageTest {
                         "peer=consort work=idle groups=100 cpu_pct=20",
                         "peer=consort work=idle groups=100 warm=120000 cpu_pct=5",
                         "peer=jgroups work=idle groups=100 cpu_pct=8",
-                        "peer=consort-api work=all size=1024 n=3 warm=12500 meas=5000 msgs_s=300",
-                        "peer=consort-api work=scale n=3 msgs_s=9000 wait_ms=170",
-                        "peer=consort-api work=scale n=64 msgs_s=400 wait_ms=300"));
+                        "peer=consort-api work=all size=1024 n=3 warm=12500 meas=5000 msgs_s=300"));
 
         ResultsPage.write(results, folder);
 
@@ -118,7 +114,5 @@ class ResultsPageTest {
         assertTrue(page.contains("| 2.0 (Consort, etcd front end) | 1.0 (etcd) | **0.5** |"), page);
         assertTrue(page.contains("| 20.0 (Consort, ring, after 5 s) | 8.0 (JGroups, after 5 s) | **0.4** |"), page);
         assertTrue(page.contains("15 s after the start") && !page.contains("1 KiB: messages"), page);
-        assertTrue(page.contains("| Consort, ring | 64 | 400 | 300 | 1 |"), page);
-        assertTrue(Files.readString(folder.resolve("performance-scale.svg")).contains(">10,000</text>"));
     }
 }
