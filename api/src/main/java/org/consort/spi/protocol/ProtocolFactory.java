@@ -45,8 +45,8 @@ public interface ProtocolFactory {
 
     /**
      * False for an adapter whose engine has its own threads, clocks or files. The host then
-     * {@linkplain EngineProtocol#prepare prepares} its instances, and creates none to warm up the JVM. The test kit
-     * runs them in real time, so a failure can't be replayed from a seed.
+     * {@linkplain EngineProtocol#prepare prepares} its instances. The test kit runs them in real time, so a
+     * failure can't be replayed from a seed.
      */
     @Provisional
     default boolean isDeterministic() {
@@ -56,9 +56,8 @@ public interface ProtocolFactory {
     /**
      * Creates the protocol of one member for one epoch.
      *
-     * <p>The host also creates deterministic instances to warm up the JVM. They have the default settings and invented
-     * members, and run on another thread at the same time as the real ones. So instances must share no mutable state,
-     * and must have no effects except through their {@code context}.
+     * <p>A JVM may run several members and groups, on different threads. So instances must share no mutable state, and
+     * a deterministic instance must have no effects except through its {@code context}.
      *
      * @param settings settings that were checked before
      * @param context a {@link DurableContext} if the settings are {@linkplain #isDurable durable}

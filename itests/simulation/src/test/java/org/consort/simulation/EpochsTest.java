@@ -19,7 +19,6 @@ import org.consort.host.base.network.CrossThreadChannel;
 import org.consort.host.base.network.CrossThreadHandler;
 import org.consort.host.base.network.FrameOrigin;
 import org.consort.host.base.network.NetworkPath;
-import org.consort.host.base.network.NullChannel;
 import org.consort.host.kernel.epochs.EpochListener;
 import org.consort.host.kernel.epochs.Epochs;
 import org.consort.host.kernel.modules.ProtocolGuard;

@@ -508,7 +508,7 @@ public final class ConsortNode implements Node {
         if (isInCallback) {
             // The group is left only after this callback.
             long limit = limitNanos;
-            environment.runWhenIdle(0, () -> close(all, limit));
+            environment.runWhenIdle(() -> close(all, limit));
         } else {
             close(all, limitNanos);
         }

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +56,6 @@ import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.context.GroupStatus;
 import org.consort.host.kernel.context.RejoinBackoff;
 import org.consort.host.kernel.models.GroupModels;
-import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.member.LocalMember;
 import org.consort.host.member.MemberChannelHandler;
 import org.consort.host.retained.RetainedState;
@@ -155,15 +153,9 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
     void begin() {
         rescue.list();
         securityRefresher.start();
-        groupContext
-                .modules()
-                .protocol(groupContext.requestedSettings().protocol())
-                .filter(factory -> !(factory instanceof ProtocolStandIn))
-                .ifPresent(factory -> JvmWarmup.start(factory, groupContext.environment()));
         if (JoinReminder.isNeeded()) {
             new JoinReminder(this, groupContext.environment(), System.err).begin();
         }
-        status.joined().thenRun(() -> JvmWarmup.startAll(groupContext.modules(), groupContext.environment()));
         openMember(List.of());
     }
 

@@ -52,7 +52,6 @@ public final class FaultyProtocol implements BundleActivator {
         public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
             Protocol real = ring.create(settings, self, sink);
             if (!self.name().equals("a")) {
-                // The host's warm-up creates instances too. They must not take the files.
                 return real;
             }
             AtomicBoolean stalled = new AtomicBoolean();

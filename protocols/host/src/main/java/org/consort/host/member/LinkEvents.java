@@ -1,5 +1,6 @@
 package org.consort.host.member;
 
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consort.MemberId;
 import org.consort.host.admission.join.Sponsor;
@@ -77,9 +78,7 @@ final class LinkEvents {
         }
     }
 
-    /**
-     * The channel has evidence of a crash. Returns true if that is new, and has to be handled as a {@link PeerLoss}.
-     */
+    /** The channel has evidence of a crash. Returns true if that is new, and has to be passed to {@link #crashed}. */
     boolean isNewCrash(MemberId peer, NetworkPath on, CrashEvidence evidence) {
         Peer known = context.hasEnded() ? null : peers.find(peer);
         if (known == null || !known.isAway()) {
@@ -98,27 +97,30 @@ final class LinkEvents {
         return !known.hasCrashed();
     }
 
-    /** A link with a node has broken, or the node has crashed. */
-    void lost(MemberId peer, NetworkPath on, PeerLoss loss) {
+    /** The link to a node has broken. */
+    void linkDown(MemberId peer, NetworkPath on) {
+        on.outgoing(peer, false);
+        lost(peer, on, Peer::linkDown);
+    }
+
+    /** The link from a node has broken. */
+    void inboundDown(MemberId peer, NetworkPath on) {
+        context.markActive();
+        peers.inbound(peer, on, false);
+    }
+
+    void crashed(MemberId peer, NetworkPath on, CrashEvidence evidence) {
+        lost(peer, on, evidence == CrashEvidence.PORT_CLOSED ? Peer::connectionRefused : peers::crashed);
+    }
+
+    private void lost(MemberId peer, NetworkPath on, Consumer<Peer> event) {
+        context.markActive();
         Peer known = peers.find(peer);
-        if (loss == PeerLoss.INBOUND) {
-            peers.inbound(peer, on, false);
-            return;
-        }
-        if (loss == PeerLoss.LINK) {
-            on.outgoing(peer, false);
-        }
         if (known == null || known.path() != on) {
             epochs.otherLink(peer, on, false, context.now());
             return;
         }
-        if (loss == PeerLoss.INCARNATION) {
-            peers.crashed(known);
-        } else if (loss == PeerLoss.PORT) {
-            known.connectionRefused();
-        } else {
-            known.linkDown();
-        }
+        event.accept(known);
         peers.markDirty();
     }
 }

@@ -111,7 +111,7 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     @Override
     public void linkDown(MemberId peer, String why) {
-        handle("a broken outgoing link", peer, PeerLoss.LINK);
+        handle("a broken outgoing link", to -> to.links.linkDown(peer, path()));
     }
 
     @Override
@@ -121,7 +121,7 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     @Override
     public void inboundDown(MemberId peer, String why) {
-        handle("a broken incoming link", peer, PeerLoss.INBOUND);
+        handle("a broken incoming link", to -> to.links.inboundDown(peer, path()));
     }
 
     @Override
@@ -129,7 +129,7 @@ public final class MemberChannelHandler implements ChannelHandler {
         LocalMember to = local;
         NetworkPath on = path;
         if (to != null && on != null && to.links.isNewCrash(peer, on, evidence)) {
-            handle("a crash", peer, evidence == CrashEvidence.PORT_CLOSED ? PeerLoss.PORT : PeerLoss.INCARNATION);
+            handle("a crash", member -> member.links.crashed(peer, on, evidence));
         }
     }
 
@@ -140,20 +140,6 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     private NetworkPath path() {
         return Objects.requireNonNull(path, "the channel reported an event before it was open");
-    }
-
-    private void handle(String what, MemberId peer, PeerLoss loss) {
-        LocalMember to = local;
-        if (to == null || isOver(to)) {
-            return;
-        }
-        try {
-            to.context().markActive();
-            to.links.lost(peer, path(), loss);
-            to.dutyCycle.end();
-        } catch (Exception | Error e) {
-            to.context().fail(what, e);
-        }
     }
 
     @Override

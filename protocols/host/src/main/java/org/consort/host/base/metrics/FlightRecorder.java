@@ -27,19 +27,6 @@ public final class FlightRecorder {
         }
     }
 
-    /** Loads the event classes for a death and for a change of the stack: neither is a good moment to load classes. */
-    public static void load() {
-        try {
-            if (PRESENT) {
-                var unused = new SuspicionEvent().isEnabled()
-                        || new StackChangedEvent().isEnabled()
-                        || new GroupBlockedEvent().isEnabled();
-            }
-        } catch (LinkageError e) {
-            lost(e);
-        }
-    }
-
     /** A view was installed here. */
     public static void view(String group, View view) {
         try {

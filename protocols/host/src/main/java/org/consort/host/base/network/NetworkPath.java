@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.consort.MemberId;
-import org.consort.spi.transport.ChannelHandler;
 
 /**
  * One transport, as a member uses it: a channel, and the state of its links. A link, a death or a frame counts only on
@@ -34,14 +33,6 @@ public final class NetworkPath {
         this.transport = transport;
         this.address = address;
         this.channel = channel;
-    }
-
-    /** A path that reaches nobody, for machines that send no frames over the network. */
-    public static NetworkPath nowhere() {
-        return new NetworkPath(
-                "nowhere",
-                "",
-                new CrossThreadChannel(new NullChannel(), new CrossThreadHandler(new ChannelHandler() {}), true));
     }
 
     /** An address on this path. */

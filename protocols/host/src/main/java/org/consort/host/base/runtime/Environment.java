@@ -50,8 +50,8 @@ public interface Environment {
     /** Runs a task on an unspecified thread after this time, unless the registration is closed before. */
     Registration after(long delayNanos, Runnable task);
 
-    /** Runs a task that nobody waits for, after this time, on a separate thread. Never running it is correct, too. */
-    default void runWhenIdle(long delayMillis, Runnable task) {}
+    /** Runs a task that nobody waits for on a separate thread. Never running it is correct, too. */
+    default void runWhenIdle(Runnable task) {}
 
     /** Waits until a future completes, or the time is up. Never throws. */
     void await(CompletableFuture<?> future, long limitNanos);

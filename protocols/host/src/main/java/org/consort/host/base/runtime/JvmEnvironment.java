@@ -149,12 +149,8 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     }
 
     @Override
-    public void runWhenIdle(long delayMillis, Runnable task) {
-        try {
-            alarms.schedule(() -> Daemons.start(task, "consort-idle"), delayMillis, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("an idle task was submitted after the node was closed", e);
-        }
+    public void runWhenIdle(Runnable task) {
+        Daemons.start(task, "consort-idle");
     }
 
     @Override

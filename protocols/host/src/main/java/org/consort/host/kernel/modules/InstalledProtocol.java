@@ -48,11 +48,6 @@ public final class InstalledProtocol implements ProtocolFactory {
         return describe(factory) + " can't be created: " + (isRefusal ? e.getMessage() : e);
     }
 
-    /** The factory as its module provides it. */
-    public static ProtocolFactory unwrap(ProtocolFactory factory) {
-        return factory instanceof InstalledProtocol installed ? installed.factory : factory;
-    }
-
     @Override
     public String type() {
         return type;

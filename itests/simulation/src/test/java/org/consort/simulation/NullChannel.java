@@ -1,4 +1,4 @@
-package org.consort.host.base.network;
+package org.consort.simulation;
 
 import java.util.concurrent.CompletableFuture;
 import org.consort.MemberId;
@@ -7,7 +7,7 @@ import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.GroupThread;
 
 /** A channel that does nothing, for code that requires a channel but never uses it. */
-public record NullChannel() implements Channel {
+record NullChannel() implements Channel {
 
     @Override
     public GroupThread thread() {
