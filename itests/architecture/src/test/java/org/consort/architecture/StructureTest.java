@@ -89,6 +89,8 @@ class StructureTest {
     @Test
     void http_handlers_reach_protected_resources_only_through_the_views_of_their_client() {
         Map<String, String> guards = Map.of(
+                ".database.ExtendedDatabase.",
+                "ClientDatabase",
                 ".database.Database.",
                 "ClientDatabase",
                 ".NodeServices.scheduler(",
@@ -99,11 +101,11 @@ class StructureTest {
                 "ClientDeployer",
                 ".DeploymentProgress.<init>(",
                 "ClientDeployer",
-                ".Group.changeStack(",
+                ".GroupAdmin.changeStack(",
                 "ApiRequest",
-                ".Group.raiseVersionLevels(",
+                ".GroupAdmin.raiseVersionLevels(",
                 "ApiRequest",
-                ".Group.changeVoters(",
+                ".GroupAdmin.changeVoters(",
                 "ApiRequest");
         Set<String> users = new TreeSet<>();
         for (JavaClass type :
@@ -135,7 +137,7 @@ class StructureTest {
                 .forEach(type -> readers.add(type.getSimpleName())));
 
         assertEquals(
-                Set.of("DemoMember", "EventHistory", "Group", "GroupPulse", "GroupHandlers", "StatisticsSample"),
+                Set.of("DemoMember", "EventHistory", "GroupPulse", "GroupHandlers", "StatisticsSample"),
                 readers);
     }
 

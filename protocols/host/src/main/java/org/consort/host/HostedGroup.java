@@ -1,5 +1,6 @@
 package org.consort.host;
 
+import org.consort.GroupSpi;
 import org.consort.Statistics;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -60,7 +61,6 @@ import org.consort.host.member.LocalMember;
 import org.consort.host.member.MemberChannelHandler;
 import org.consort.host.retained.RetainedState;
 import org.consort.spi.Blocking;
-import org.consort.spi.GroupSpi;
 import org.consort.spi.Settings;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.model.Model;

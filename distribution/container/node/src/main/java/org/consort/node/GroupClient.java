@@ -1,5 +1,6 @@
 package org.consort.node;
 
+import org.consort.GroupSpi;
 import org.consort.spi.model.Cancellable;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -8,7 +9,6 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,7 +25,6 @@ import org.consort.host.ConsortNode;
 import org.consort.host.LeaveGrace;
 import org.consort.host.base.runtime.Listeners;
 import org.consort.internal.ClientScope;
-import org.consort.spi.GroupSpi;
 import org.consort.spi.ValueFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

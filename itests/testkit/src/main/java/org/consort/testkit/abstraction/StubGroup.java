@@ -1,11 +1,11 @@
 package org.consort.testkit.abstraction;
 
+import org.consort.GroupSpi;
 import org.consort.Statistics;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,6 @@ import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;
-import org.consort.spi.GroupSpi;
 import org.consort.spi.ValueFuture;
 
 /** A group for state machines under test. It has no network and produces no events. */

@@ -197,7 +197,7 @@ public final class LocalMember {
         return parts.statistics.hasLastCopy();
     }
 
-    /** See {@link org.consort.spi.GroupSpi#hasCrashed}. Any thread. */
+    /** See {@link org.consort.GroupSpi#hasCrashed}. Any thread. */
     public boolean hasCrashed(String formerMember) {
         return parts.statistics.hasCrashed(formerMember);
     }

@@ -287,7 +287,7 @@ public final class GroupSecurity {
                         + " to the file of every node";
     }
 
-    /** See {@link org.consort.spi.GroupSpi#sign}. */
+    /** See {@link org.consort.GroupSpi#sign}. */
     public List<String> sign(byte[] content) {
         LinkPolicy current = policy;
         byte[] digest = KeyExchange.digest(content);

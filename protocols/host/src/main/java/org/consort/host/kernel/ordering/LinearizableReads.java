@@ -222,7 +222,7 @@ public final class LinearizableReads implements MembershipListener {
         now.forEach(ask -> answer(ask, upTo));
     }
 
-    /** See {@link org.consort.spi.GroupSpi#sinceConfirmed}. Any thread. */
+    /** See {@link org.consort.GroupSpi#sinceConfirmed}. Any thread. */
     public Optional<Duration> sinceConfirmed() {
         long nanos = confirmedNanos;
         return nanos == Long.MIN_VALUE

@@ -11,7 +11,7 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.feature.FeatureCodec;
 
 /**
- * The {@linkplain org.consort.spi.GroupSpi#sign signatures} of one version of a feature. They prove that a node with a
+ * The {@linkplain org.consort.GroupSpi#sign signatures} of one version of a feature. They prove that a node with a
  * secret has submitted it. They cover its document, and the digests of its jars.
  */
 record Signatures(List<String> values) {

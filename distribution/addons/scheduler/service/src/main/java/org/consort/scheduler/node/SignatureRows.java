@@ -24,7 +24,7 @@ import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.ByteWriter;
 
 /**
- * The {@linkplain org.consort.spi.GroupSpi#sign signatures} of the rows that have the digest of a job or of an archive.
+ * The {@linkplain org.consort.GroupSpi#sign signatures} of the rows that have the digest of a job or of an archive.
  * They prove that a node with a secret has written the digest. The writer of a row can't prove that, because a stranger
  * can forge the whole state of a group that accepts the level {@code none}. The signatures are in a row of their own,
  * so that any member can renew them. Thread-safe.

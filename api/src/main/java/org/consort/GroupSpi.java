@@ -1,10 +1,8 @@
-package org.consort.spi;
+package org.consort;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.consort.Group;
-import org.consort.Provisional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
