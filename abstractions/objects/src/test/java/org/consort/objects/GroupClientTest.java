@@ -1,33 +1,28 @@
 package org.consort.objects;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import java.io.OutputStream;
-import org.consort.GroupAdmin;
-import org.consort.database.ExtendedDatabase;
-import org.consort.spi.model.StateMachineContext;
-import org.consort.spi.model.StateMachine;
-import org.consort.spi.model.Model;
-import org.consort.spi.model.Cancellable;
-import org.consort.spi.Settings;
-import java.util.concurrent.CompletableFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.OutputStream;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.consort.Group;
+import org.consort.GroupAdmin;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
@@ -35,7 +30,12 @@ import org.consort.database.Transaction;
 import org.consort.host.ConsortNode;
 import org.consort.junit.ConsortExtension;
 import org.consort.node.GroupClient;
+import org.consort.spi.Settings;
+import org.consort.spi.model.Cancellable;
+import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -49,8 +49,9 @@ class GroupClientTest {
             .orElseThrow();
 
     @RegisterExtension
-    final ConsortExtension consort =
-            ConsortExtension.withMembers(1).models(factory, new GateFactory()).settings(group -> group.with("leave.grace.ms", "1000"));
+    final ConsortExtension consort = ConsortExtension.withMembers(1)
+            .models(factory, new GateFactory())
+            .settings(group -> group.with("leave.grace.ms", "1000"));
 
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 

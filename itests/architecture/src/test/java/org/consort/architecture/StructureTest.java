@@ -136,9 +136,7 @@ class StructureTest {
                         .anyMatch(access -> access.getTarget().getFullName().equals("org.consort.Group.statistics()")))
                 .forEach(type -> readers.add(type.getSimpleName())));
 
-        assertEquals(
-                Set.of("DemoMember", "EventHistory", "GroupPulse", "GroupHandlers", "StatisticsSample"),
-                readers);
+        assertEquals(Set.of("DemoMember", "EventHistory", "GroupPulse", "GroupHandlers", "StatisticsSample"), readers);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.consort.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
@@ -19,12 +20,10 @@ import org.junit.jupiter.api.Test;
 /** What one member knows about all members. */
 class MemberStatisticsTest extends Scenarios {
 
-
     @Test
     void any_member_tells_how_the_others_fare() {
         cluster.startAll("a", "b", "c");
-        cluster.await(
-                "round trips", () -> cluster.group("a").statistics().has("member.c.round.trip.us"));
+        cluster.await("round trips", () -> cluster.group("a").statistics().has("member.c.round.trip.us"));
 
         Statistics told = cluster.group("a").statistics();
         for (String name : List.of("b", "c")) {
@@ -43,8 +42,7 @@ class MemberStatisticsTest extends Scenarios {
         for (int i = 0; i < 5; i++) {
             cluster.history("b").add("entry " + i);
         }
-        cluster.await(
-                "c behind", () -> cluster.group("b").statistics().number("member.c.behind", 0) == 5);
+        cluster.await("c behind", () -> cluster.group("b").statistics().number("member.c.behind", 0) == 5);
 
         assertEquals(0, cluster.group("b").statistics().number("member.a.behind"));
     }
@@ -69,6 +67,8 @@ class MemberStatisticsTest extends Scenarios {
         cluster.await("three views", () -> reasons.size() == 3);
 
         assertEquals(List.of("--", "-died", "leftdied"), reasons);
+        assertTrue(cluster.group("a").spi().hasCrashed("c"));
+        assertFalse(cluster.group("a").spi().hasCrashed("b"));
     }
 
     @Test
@@ -86,6 +86,7 @@ class MemberStatisticsTest extends Scenarios {
 
         assertTrue(heard.contains("ctruetrue"), heard.toString());
         assertEquals("silent", cluster.group("a").statistics().text("member.c.left"));
+        assertFalse(cluster.group("a").spi().hasCrashed("c"));
     }
 
     @Test

@@ -1,7 +1,5 @@
 package org.consort.host;
 
-import org.consort.GroupSpi;
-import org.consort.Statistics;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -26,6 +24,7 @@ import org.consort.Group.State;
 import org.consort.GroupAdmin;
 import org.consort.GroupListener;
 import org.consort.GroupSettings;
+import org.consort.GroupSpi;
 import org.consort.MemberId;
 import org.consort.Message;
 import org.consort.Messenger;
@@ -36,6 +35,7 @@ import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.SecurityStatus;
 import org.consort.StackChangeResult;
+import org.consort.Statistics;
 import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;

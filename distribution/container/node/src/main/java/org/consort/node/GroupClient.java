@@ -1,7 +1,5 @@
 package org.consort.node;
 
-import org.consort.GroupSpi;
-import org.consort.spi.model.Cancellable;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -17,6 +15,7 @@ import java.util.function.Function;
 import org.consort.Group;
 import org.consort.GroupAdmin;
 import org.consort.GroupListener;
+import org.consort.GroupSpi;
 import org.consort.Messenger;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
@@ -26,6 +25,7 @@ import org.consort.host.LeaveGrace;
 import org.consort.host.base.runtime.Listeners;
 import org.consort.internal.ClientScope;
 import org.consort.spi.ValueFuture;
+import org.consort.spi.model.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

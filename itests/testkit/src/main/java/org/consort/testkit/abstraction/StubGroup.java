@@ -1,7 +1,5 @@
 package org.consort.testkit.abstraction;
 
-import org.consort.GroupSpi;
-import org.consort.Statistics;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -16,6 +14,7 @@ import org.consort.Force;
 import org.consort.Group;
 import org.consort.GroupAdmin;
 import org.consort.GroupListener;
+import org.consort.GroupSpi;
 import org.consort.MemberId;
 import org.consort.Messenger;
 import org.consort.Outcome;
@@ -25,6 +24,7 @@ import org.consort.Registration;
 import org.consort.SecurityLevel;
 import org.consort.SecurityStatus;
 import org.consort.StackChangeResult;
+import org.consort.Statistics;
 import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;

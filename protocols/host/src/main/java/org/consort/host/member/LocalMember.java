@@ -1,6 +1,5 @@
 package org.consort.host.member;
 
-import org.consort.Statistics;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Collection;
@@ -17,6 +16,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.StackChangeResult;
+import org.consort.Statistics;
 import org.consort.VersionLevel;
 import org.consort.VoterId;
 import org.consort.host.admission.copies.RemainingCopies;
