@@ -1,23 +1,39 @@
 package org.consort.simulation;
 
+
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.function.Function;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.spi.Settings;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.ProtocolFactory;
 
-/** Plants a bug in an instance of a real protocol. */
-final class AlteredProtocol {
+/**
+ * A real protocol with a planted bug, or without a capability.
+ *
+ * @param type under which it is installed
+ * @param answers gets the name of each method that is called; if it returns a result, the real method is skipped
+ */
+record AlteredProtocol(String type, ProtocolFactory real, Function<String, Optional<?>> answers)
+        implements ProtocolFactory {
 
-    private AlteredProtocol() {}
+    @Override
+    public void validate(Settings settings, View view) {
+        real.validate(settings, view);
+    }
 
-    /** @param answers gets the name of each method that is called; if it returns a result, the real method is skipped */
-    static Protocol of(Protocol real, Function<String, Optional<?>> answers) {
+    @Override
+    public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+        Protocol protocol = real.create(settings, self, context);
         return (Protocol) Proxy.newProxyInstance(
-                Protocol.class.getClassLoader(), real.getClass().getInterfaces(), (proxy, method, arguments) -> {
+                Protocol.class.getClassLoader(), protocol.getClass().getInterfaces(), (proxy, method, arguments) -> {
                     Optional<?> answer = answers.apply(method.getName());
                     try {
-                        return answer.isPresent() ? answer.get() : method.invoke(real, arguments);
+                        return answer.isPresent() ? answer.get() : method.invoke(protocol, arguments);
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }

@@ -12,6 +12,8 @@ import org.consort.StackChangeResult;
 import org.consort.host.ConsortNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each node has the plain transport {@code sim} open beside the transport {@code tls}. */
 class ConfiguredTlsTest extends Scenarios {
@@ -47,11 +49,14 @@ class ConfiguredTlsTest extends Scenarios {
         assertPlainTransportIsNotAnswered();
     }
 
-    @Test
-    void a_group_moves_to_tls_and_gives_up_the_plain_transport_when_its_configuration_follows() {
+    /** At first, the links on the plain transport are still up. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_000})
+    void a_group_moves_to_tls_and_gives_up_the_plain_transport_when_its_configuration_follows(int afterMillis) {
         cluster.startAll("a", "b");
         assertInstanceOf(Outcome.Done.class, moveTo("tls"));
-        cluster.run(1_000);
+        cluster.await("the move of b", () -> cluster.group("b").stack().transport().equals("tls"));
+        cluster.run(afterMillis);
         for (String name : List.of("a", "b")) {
             ConsortNode.setConfiguredTransport(cluster.group(name), "tls", cluster.transport(name, "tls"));
         }

@@ -4,13 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -28,8 +32,11 @@ import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.EngineProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
@@ -46,6 +53,7 @@ class EpochsTest {
     private static final class Log implements EpochListener {
         final List<String> delivered = new ArrayList<>();
         Epochs epochs = new Epochs(SELF, this, new ProtocolGuard((factory, cause) -> {}));
+        final List<String> reports = new ArrayList<>();
         long lastIndex = 1;
 
         @Override
@@ -67,13 +75,19 @@ class EpochsTest {
         }
 
         @Override
-        public void installed(View view) {}
+        public void installed(View view) {
+            reports.add("installed");
+        }
 
         @Override
-        public void excluded(String why) {}
+        public void excluded(String why) {
+            reports.add("excluded");
+        }
 
         @Override
-        public void stalled(String why) {}
+        public void stalled(String why) {
+            reports.add("stalled");
+        }
 
         @Override
         public void collected(Tally tally) {}
@@ -84,7 +98,9 @@ class EpochsTest {
         }
 
         @Override
-        public void readable(long token) {}
+        public void readable(long token) {
+            reports.add("readable");
+        }
 
         @Override
         public long logBudgetBytes() {
@@ -97,7 +113,9 @@ class EpochsTest {
         }
 
         @Override
-        public void complain(MemberId peer, String why) {}
+        public void complain(MemberId peer, String why) {
+            reports.add("complain");
+        }
     }
 
     private static final NetworkPath PATH = path("test");
@@ -117,12 +135,13 @@ class EpochsTest {
     private final List<Slab> slabs = new ArrayList<>();
 
     private void submit(String text) {
+        log.epochs.protocol().orElseThrow().submit(block(0, text));
+    }
+
+    private Block block(int origin, String text) {
         Slab slab = Slab.copyOf(ByteBuffer.wrap(text.getBytes(java.nio.charset.StandardCharsets.UTF_8)));
         slabs.add(slab);
-        log.epochs
-                .protocol()
-                .orElseThrow()
-                .submit(new Block(0, Delivery.ATOMIC, 1, slab, 0, slab.bytes().capacity()));
+        return new Block(origin, Delivery.ATOMIC, 1, slab, 0, slab.bytes().capacity());
     }
 
     @Test
@@ -182,5 +201,70 @@ class EpochsTest {
         assertNull(log.epochs.protocolFor(frame(1, PATH)));
         assertTrue(log.epochs.hasBegun(1));
         assertFalse(log.epochs.hasBegun(3));
+    }
+
+    /** The ring and the quorum protocol stop when their epoch is over, but a protocol need not notice that at once. */
+    @Test
+    void after_the_end_of_an_epoch_reports_are_ignored_and_own_blocks_are_ordered_again() {
+        Observed observed = new Observed();
+        log.epochs.begin(new ResolvedStack(observed, stack.settings(), PATH), new EpochStart(1, VIEW, 2, List.of()), 0);
+        log.reports.clear();
+        log.epochs.end();
+
+        ProtocolContext context = observed.context;
+        context.deliver(block(1, "of another member"), 2);
+        context.deliver(block(0, "own"), 3);
+        context.install(VIEW);
+        context.excluded("planted");
+        context.stalled("planted");
+        context.readable(1, 3);
+        context.complain(SELF, "planted");
+
+        assertEquals(List.of(), log.reports);
+        log.epochs.advance(stack, VIEW, log.lastIndex, 0);
+        log.epochs.flush(0);
+        assertEquals(List.of("2:2:own"), log.delivered);
+    }
+
+    @Test
+    void an_engine_is_prepared_until_it_is_ready_but_only_for_20_seconds() throws IOException {
+        log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
+        Observed engine = new Observed();
+        ResolvedStack next = new ResolvedStack(engine, stack.settings(), PATH);
+
+        assertFalse(log.epochs.prepare(next, VIEW, 0));
+        assertThrows(IOException.class, () -> log.epochs.prepare(next, VIEW, TimeUnit.SECONDS.toNanos(20)));
+        engine.isReady = true;
+        assertTrue(log.epochs.prepare(next, VIEW, TimeUnit.SECONDS.toNanos(20)));
+    }
+
+    /** The ring, disguised as an engine. It gives the test its context. */
+    private static final class Observed implements ProtocolFactory {
+        ProtocolContext context;
+        boolean isReady;
+
+        @Override
+        public String type() {
+            return "observed";
+        }
+
+        @Override
+        public void validate(Settings settings, View view) {}
+
+        @Override
+        public boolean isDeterministic() {
+            return false;
+        }
+
+        @Override
+        public Protocol create(Settings settings, MemberId self, ProtocolContext given) {
+            context = given;
+            Protocol ring = new RingFactory().create(settings, self, given);
+            return (Protocol) Proxy.newProxyInstance(
+                    Protocol.class.getClassLoader(),
+                    new Class<?>[] {EngineProtocol.class},
+                    (proxy, method, arguments) ->
+                            method.getName().equals("prepare") ? (Object) isReady : method.invoke(ring, arguments));
+        }
     }
 }

@@ -313,7 +313,9 @@ class GroupIdentityTest extends Scenarios {
     @Test
     void a_joiner_that_was_not_admitted_is_not_waited_for() {
         boolean isAdmitted = false;
-        for (int steps = 1; !isAdmitted; steps++) {
+        // The full tier tries every moment.
+        int stride = Math.max(1, 30 / Seeds.scaled(120));
+        for (int steps = 1; !isAdmitted; steps += stride) {
             replaceCluster();
             cluster.seeds("a");
             cluster.keepsFiles = true;

@@ -18,6 +18,7 @@ import org.consort.GroupSettings;
 import org.consort.Outcome;
 import org.consort.host.HostInternals;
 import org.consort.processes.Program;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +85,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
+    @Tag("full")
     void a_waiting_node_prints_to_standard_error_if_slf4j_has_no_provider(@TempDir Path folder) throws Exception {
         Path errors = folder.resolve("errors");
         Program.java(List.of("-Dslf4j.provider=" + NOP_FallbackServiceProvider.class.getName()), WaitingNode.class, List.of(protocol))

@@ -48,6 +48,7 @@ class MassJoinTest extends Scenarios {
     }
 
     @Test
+    @Tag("full")
     void a_joiner_that_waits_sends_few_frames_to_each_member() {
         int members = 16;
         cluster.seeds("n0");

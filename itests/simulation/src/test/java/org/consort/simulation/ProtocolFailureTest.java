@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.consort.Force;
 import org.consort.Group;
 import org.consort.GroupSettings;
@@ -31,9 +32,11 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A protocol that throws exceptions does not take the group's state with it. */
@@ -81,8 +84,12 @@ class ProtocolFailureTest extends Scenarios {
         assertContinuesWith(protocol, "before");
     }
 
+    static IntStream callsBeforeTheFailure() {
+        return IntStream.range(0, Seeds.scaled(48, 3)).map(i -> 23 * i);
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {0, 23, 46, 69, 92, 115, 138, 161, 184, 207, 230, 253})
+    @MethodSource("callsBeforeTheFailure")
     void acknowledged_entries_survive_a_failure_under_load(int at) {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");
@@ -348,13 +355,11 @@ class ProtocolFailureTest extends Scenarios {
         @Override
         public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
             enter(self.name(), "create");
-            Protocol sound = isDurable
-                    ? new QuorumFactory().create(new Settings("faulty", Map.of("storage", "durable")), self, context)
-                    : cluster.factory().create(settings, self, context);
-            return AlteredProtocol.of(sound, method -> {
+            AlteredProtocol altered = new AlteredProtocol(type(), isDurable ? new QuorumFactory() : cluster.factory(), method -> {
                 enter(self.name(), method);
                 return Optional.ofNullable(tails.get(self.name())).filter(tail -> method.equals("salvage"));
             });
+            return altered.create(isDurable ? new Settings(type(), Map.of("storage", "durable")) : settings, self, context);
         }
 
         private void enter(String node, String method) {

@@ -7,15 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.Outcome.Reason;
 import org.consort.Receipt;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Linearizable reads at the host. */
+/** Linearizable reads at the host, over a protocol that has no read points: the host orders entries instead. */
 class ReadPointTest extends Scenarios {
+
+    @BeforeEach
+    void removeReadPoints() {
+        cluster.extraProtocols = List.of(new AlteredProtocol(
+                protocol, cluster.factory(), method -> method.equals("readIndex") ? Optional.of(false) : Optional.empty()));
+    }
 
 
     private <T> Outcome<T> await(CompletableFuture<Outcome<T>> outcome) {

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.consort.host.RejoinPermit;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
+import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class RejoinPermitTest extends Scenarios {
 
@@ -40,12 +42,17 @@ class RejoinPermitTest extends Scenarios {
         assertFalse(request("c"));
     }
 
-    @RepeatedTest(30)
-    void at_most_one_other_member_may_leave_at_any_moment_while_the_oldest_one_does(RepetitionInfo moment) {
+    static IntStream moments() {
+        return IntStream.rangeClosed(1, Seeds.scaled(120, 4));
+    }
+
+    @ParameterizedTest
+    @MethodSource("moments")
+    void at_most_one_other_member_may_leave_at_any_moment_while_the_oldest_one_does(int moment) {
         cluster.startAll("a", "b", "c");
         assertTrue(request("a"));
         cluster.group("a").leave();
-        AtomicInteger steps = new AtomicInteger(moment.getCurrentRepetition());
+        AtomicInteger steps = new AtomicInteger(moment);
         cluster.await("the moment", () -> steps.decrementAndGet() <= 0);
 
         var b = RejoinPermit.request(cluster.group("b"));

@@ -201,24 +201,12 @@ class StackChangeTest {
 
         /** The protocol under test with a bug: it accepts no more blocks when a has applied this many entries. */
         private ProtocolFactory stallingAfter(int entries) {
-            return new ProtocolFactory() {
-                @Override
-                public String type() {
-                    return "stalling";
-                }
-
-                @Override
-                public void validate(Settings settings, View view) {}
-
-                @Override
-                public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
-                    return AlteredProtocol.of(
-                            cluster.factory().create(settings, self, context),
-                            method -> method.equals("canSubmit") && cluster.history("a").entries.size() >= entries
-                                    ? Optional.of(false)
-                                    : Optional.empty());
-                }
-            };
+            return new AlteredProtocol(
+                    "stalling",
+                    cluster.factory(),
+                    method -> method.equals("canSubmit") && cluster.history("a").entries.size() >= entries
+                            ? Optional.of(false)
+                            : Optional.empty());
         }
 
         /** A protocol under another name; its settings can refuse views of more than so many members. */
