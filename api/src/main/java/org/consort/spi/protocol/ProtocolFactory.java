@@ -45,8 +45,8 @@ public interface ProtocolFactory {
 
     /**
      * False for an adapter whose engine has its own threads, clocks or files. The host then
-     * {@linkplain EngineProtocol#prepare prepares} its instances. The test kit runs them in real time, so a
-     * failure can't be replayed from a seed.
+     * {@linkplain EngineProtocol#prepare prepares} its instances. The test kit runs them in real time, so a failure
+     * can't be replayed from a seed.
      */
     @Provisional
     default boolean isDeterministic() {

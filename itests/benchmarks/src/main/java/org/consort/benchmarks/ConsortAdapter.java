@@ -1,6 +1,5 @@
 package org.consort.benchmarks;
 
-import org.consort.Statistics;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
@@ -19,6 +18,7 @@ import org.consort.Group;
 import org.consort.Member;
 import org.consort.Node;
 import org.consort.Outcome;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.database.Database;
 import org.consort.processes.Await;
@@ -92,8 +92,7 @@ final class ConsortAdapter implements ProductAdapter {
     public Map<String, Long> disruptions() {
         Statistics statistics = group.statistics();
         return Map.of(
-                "elections",
-                        statistics.number(group.stack().protocol() + ".term", 0),
+                "elections", statistics.number(group.stack().protocol() + ".term", 0),
                 "view_changes", group.view().number(),
                 "bypasses", statistics.number("ring.bypasses", 0));
     }

@@ -1,6 +1,5 @@
 package org.consort.benchmarks;
 
-import org.consort.Statistics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -18,6 +17,7 @@ import org.consort.Node;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
+import org.consort.Statistics;
 import org.consort.objects.DistributedCounter;
 import org.consort.objects.DistributedLock;
 import org.consort.objects.DistributedMap;

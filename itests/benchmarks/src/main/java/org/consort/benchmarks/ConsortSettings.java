@@ -1,11 +1,11 @@
 package org.consort.benchmarks;
 
-import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.consort.Group;
 import org.consort.GroupSettings;

@@ -18,7 +18,8 @@ class RunPlanTest {
 
     @Test
     void a_mistyped_option_is_refused_and_not_passed_over() {
-        assertThrows(IllegalArgumentException.class, () -> RunPlan.of(List.of("jgroups-tcp", "all", "1024", "widnow=7")));
+        assertThrows(
+                IllegalArgumentException.class, () -> RunPlan.of(List.of("jgroups-tcp", "all", "1024", "widnow=7")));
         assertThrows(IllegalArgumentException.class, () -> RunPlan.of(List.of("zookeeper", "all", "1024")));
     }
 

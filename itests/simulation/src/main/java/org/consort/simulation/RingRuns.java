@@ -94,10 +94,9 @@ public enum RingRuns implements Runs {
         private static boolean mayBlock(List<SurvivalPolicy.Left> left) {
             return new ByContact().mayStall(left)
                     || left.stream()
-                            .allMatch(
-                                    member -> member.statistics().flag("ring.bypassed.self", false)
-                                            && member.diedInContact().size() + left.size()
-                                                    < member.view().size());
+                            .allMatch(member -> member.statistics().flag("ring.bypassed.self", false)
+                                    && member.diedInContact().size() + left.size()
+                                            < member.view().size());
         }
 
         private static SimulationLevel whole(ModelFactory... models) {

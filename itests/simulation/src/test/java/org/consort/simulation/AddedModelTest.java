@@ -213,8 +213,7 @@ class AddedModelTest extends Scenarios {
         cluster.submit("c", "before");
         isolateC();
         cluster.heal();
-        cluster.await(
-                "a transfer", () -> cluster.group("c").stateDetail().contains("the entries after"));
+        cluster.await("a transfer", () -> cluster.group("c").stateDetail().contains("the entries after"));
         cluster.jvm("c").hold("transfer");
         add("a", "b");
         cluster.jvm("c").release("transfer");

@@ -1,6 +1,5 @@
 package org.consort.simulation;
 
-
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Optional;

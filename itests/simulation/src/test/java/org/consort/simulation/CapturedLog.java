@@ -68,7 +68,8 @@ public final class CapturedLog extends NOP_FallbackServiceProvider {
         }
 
         @Override
-        protected void handleNormalizedLoggingCall(Level level, Marker marker, String pattern, Object[] arguments, Throwable cause) {
+        protected void handleNormalizedLoggingCall(
+                Level level, Marker marker, String pattern, Object[] arguments, Throwable cause) {
             PrintWriter out = OUT.get();
             if (out != null) {
                 out.println(level + " " + MessageFormatter.basicArrayFormat(pattern, arguments));

@@ -55,7 +55,8 @@ class ConfiguredTlsTest extends Scenarios {
     void a_group_moves_to_tls_and_gives_up_the_plain_transport_when_its_configuration_follows(int afterMillis) {
         cluster.startAll("a", "b");
         assertInstanceOf(Outcome.Done.class, moveTo("tls"));
-        cluster.await("the move of b", () -> cluster.group("b").stack().transport().equals("tls"));
+        cluster.await(
+                "the move of b", () -> cluster.group("b").stack().transport().equals("tls"));
         cluster.run(afterMillis);
         for (String name : List.of("a", "b")) {
             ConsortNode.setConfiguredTransport(cluster.group(name), "tls", cluster.transport(name, "tls"));

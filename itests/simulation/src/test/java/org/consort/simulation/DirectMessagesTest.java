@@ -75,13 +75,12 @@ class DirectMessagesTest {
         QuorumRuns.GUARDED.run(seed, new DirectMessagesWorkload(seed)).orThrow("DirectMessagesTest, seed " + seed);
     }
 
-    /** The contract of {@link Messenger}.  */
+    /** The contract of {@link Messenger}. */
     @Nested
     class Scripted extends Scenarios {
 
         private static final Duration TIMEOUT = Duration.ofSeconds(20);
         private static final int MIB = 1 << 20;
-
 
         private Recipient fromAToB() {
             return cluster.group("a").to(cluster.group("b").self());
@@ -125,7 +124,8 @@ class DirectMessagesTest {
             Map<MemberId, Outcome<ByteBuffer>> replies =
                     await(cluster.group("b").askAll(bytes("?"), TIMEOUT)).orThrow();
             assertEquals(
-                    cluster.group("b").view().members().stream().map(Member::id).toList(), List.copyOf(replies.keySet()));
+                    cluster.group("b").view().members().stream().map(Member::id).toList(),
+                    List.copyOf(replies.keySet()));
             replies.forEach((member, reply) -> assertEquals(member.name(), text(reply)));
             assertEquals(entries, cluster.group("b").statistics().text("entries"));
         }
@@ -164,7 +164,8 @@ class DirectMessagesTest {
             cluster.group("a").subject("other").to(cluster.group("b").self()).send(bytes(""));
             assertTrue(await(fromAToB().send(bytes(""))).isDone());
             assertEquals(List.of("other", "default"), seen);
-            assertThrows(IllegalArgumentException.class, () -> cluster.group("a").subject("a b"));
+            assertThrows(
+                    IllegalArgumentException.class, () -> cluster.group("a").subject("a b"));
         }
 
         @Test
@@ -178,7 +179,8 @@ class DirectMessagesTest {
                     default -> {}
                 }
             });
-            assertTrue(await(fromAToB().send(bytes("reject"))).isRejected(DirectMessage.Rejection.REJECTED_BY_RECEIVER));
+            assertTrue(
+                    await(fromAToB().send(bytes("reject"))).isRejected(DirectMessage.Rejection.REJECTED_BY_RECEIVER));
             assertUnknown("broken", await(fromAToB().ask(bytes("throw"), TIMEOUT)));
             long begin = cluster.nowNanos();
             assertUnknown("timeout", await(fromAToB().ask(bytes("ignore"), Duration.ofMillis(30))));

@@ -58,17 +58,14 @@ class DiscoveryTest extends Scenarios {
             List<String> now = NODES.stream()
                     .filter(other -> other.equals(node)
                             || cluster.nowNanos()
-                                    >= known.computeIfAbsent(
-                                            node + other, any -> random.nextLong(400 * MILLI)))
+                                    >= known.computeIfAbsent(node + other, any -> random.nextLong(400 * MILLI)))
                     .map(other -> "sim-" + other)
                     .toList();
             return Optional.of(now);
         });
         Set<Long> timelines = new TreeSet<>();
         for (String name : NODES) {
-            cluster.after(
-                    random.nextLong(100 * MILLI),
-                    () -> firstView(cluster.start(name), timelines));
+            cluster.after(random.nextLong(100 * MILLI), () -> firstView(cluster.start(name), timelines));
         }
         cluster.run(200);
         cluster.awaitTogether(NODES.toArray(String[]::new));

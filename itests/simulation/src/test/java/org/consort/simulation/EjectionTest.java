@@ -211,8 +211,7 @@ class EjectionTest {
         }
 
         private void awaitBack(String name, MemberId before, String... all) {
-            cluster.await(
-                    name + " to end", () -> !cluster.group(name).self().equals(before));
+            cluster.await(name + " to end", () -> !cluster.group(name).self().equals(before));
             cluster.awaitTogether(all);
             assertNotEquals(before, cluster.group(name).self());
         }

@@ -130,8 +130,7 @@ class EpochsTest {
     }
 
     private final Log log = new Log();
-    private final ResolvedStack stack =
-            new ResolvedStack(new RingFactory(), new Settings("ring", Map.of()), PATH);
+    private final ResolvedStack stack = new ResolvedStack(new RingFactory(), new Settings("ring", Map.of()), PATH);
     private final List<Slab> slabs = new ArrayList<>();
 
     private void submit(String text) {

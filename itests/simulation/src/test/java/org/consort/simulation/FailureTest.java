@@ -102,7 +102,8 @@ class FailureTest extends Scenarios {
     /** The others then learn its view only from its request to yield. */
     @Test
     void a_member_that_is_excluded_before_its_first_heartbeat_has_not_diverged() {
-        cluster.site.dropFrames((from, frame) -> from.name().equals("c") && SentFrame.bytes(frame).get(0) == FrameKind.HEARTBEAT);
+        cluster.site.dropFrames((from, frame) ->
+                from.name().equals("c") && SentFrame.bytes(frame).get(0) == FrameKind.HEARTBEAT);
         cluster.startAll("a", "b", "c");
         MemberId first = cluster.group("c").self();
         cluster.pause("c");
@@ -110,8 +111,8 @@ class FailureTest extends Scenarios {
         HostInternals.member(cluster.group("c")).state().excluded("as a protocol reports it");
         cluster.resume("c");
 
-        String log = CapturedLog.of(() -> cluster.await(
-                "c rejoins", () -> !cluster.group("c").self().equals(first)));
+        String log = CapturedLog.of(() ->
+                cluster.await("c rejoins", () -> !cluster.group("c").self().equals(first)));
 
         assertTrue(log.contains("ends=EXCLUDED"), log);
     }

@@ -43,9 +43,7 @@ class FlightRecorderTest extends Scenarios {
         CompletableFuture<Outcome<StackChangeResult>> changed =
                 Outcome.of(cluster.group("a").admin().changeStack(narrow));
         cluster.await("a change", changed::isDone);
-        cluster.await(
-                "its pause",
-                () -> cluster.group("a").statistics().number("stack.pause.count") == 1);
+        cluster.await("its pause", () -> cluster.group("a").statistics().number("stack.pause.count") == 1);
         cluster.cutBoth("c", "a");
         cluster.cutBoth("c", "b");
         cluster.await("a minority", () -> cluster.group("c").state() == Group.State.BLOCKED);

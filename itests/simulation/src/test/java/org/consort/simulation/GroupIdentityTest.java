@@ -289,7 +289,8 @@ class GroupIdentityTest extends Scenarios {
         Disk disk = cluster.machine("a").disk();
         for (String file : disk.names()) {
             if (file.startsWith("view-")) {
-                ByteBuffer content = ByteBuffer.wrap(disk.open(file).readAllBytes()).order(ByteOrder.LITTLE_ENDIAN);
+                ByteBuffer content =
+                        ByteBuffer.wrap(disk.open(file).readAllBytes()).order(ByteOrder.LITTLE_ENDIAN);
                 // The lengths of the records stay.
                 for (int i = 8; i < content.limit(); i += 8 + content.getInt(i - 8)) {
                     content.array()[i] ^= 1;
@@ -369,8 +370,7 @@ class GroupIdentityTest extends Scenarios {
         cluster.awaitTogether("a", "b");
         cluster.heal();
         Group c = cluster.group("c");
-        cluster.await(
-                "c joins again", () -> c.state() == Group.State.JOINING && ConsortNode.hasLastCopy(c));
+        cluster.await("c joins again", () -> c.state() == Group.State.JOINING && ConsortNode.hasLastCopy(c));
         // The others have heard what has become of its last incarnation.
         cluster.run(5);
         cluster.kill("c");
@@ -480,8 +480,7 @@ class GroupIdentityTest extends Scenarios {
             assertEquals(Group.State.ACTIVE, cluster.group(name).state());
         }
         cluster.kill("b");
-        cluster.await(
-                "no warning", () -> cluster.group("a").stateDetail().isEmpty());
+        cluster.await("no warning", () -> cluster.group("a").stateDetail().isEmpty());
     }
 
     /** Each node has a list of its own, in any order, itself first or missing. All lists have one seed in common. */

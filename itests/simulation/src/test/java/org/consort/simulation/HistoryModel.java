@@ -1,6 +1,5 @@
 package org.consort.simulation;
 
-
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

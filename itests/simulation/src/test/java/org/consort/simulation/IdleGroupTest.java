@@ -32,7 +32,8 @@ class IdleGroupTest extends Scenarios {
 
     /** Without the protocol's frames: a protocol keeps asking for a member that does not acknowledge entries. */
     private long hostFramesIn(long millis) {
-        return cluster.framesIn(millis, (from, to, frame) -> SentFrame.bytes(frame).get(0) != FrameKind.PROTOCOL);
+        return cluster.framesIn(
+                millis, (from, to, frame) -> SentFrame.bytes(frame).get(0) != FrameKind.PROTOCOL);
     }
 
     @Test

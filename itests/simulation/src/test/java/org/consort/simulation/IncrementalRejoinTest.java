@@ -114,11 +114,11 @@ class IncrementalRejoinTest {
     }
 
     /**
-     * A node that still has its state receives only the entries that it has missed, unless that state can't be continued.
+     * A node that still has its state receives only the entries that it has missed, unless that state can't be
+     * continued.
      */
     @Nested
     class Scripted extends Scenarios {
-
 
         @ParameterizedTest
         @ValueSource(booleans = {true, false})
@@ -270,7 +270,9 @@ class IncrementalRejoinTest {
             cluster.run(500);
 
             for (String name : List.of("a", "b")) {
-                cluster.jvm(name).receiveCrashReport( end.member(), end.write(new ByteWriter()).toBytes());
+                cluster.jvm(name)
+                        .receiveCrashReport(
+                                end.member(), end.write(new ByteWriter()).toBytes());
             }
             cluster.run(500);
             rejoin();

@@ -71,7 +71,8 @@ class JoinTest extends Scenarios {
         cluster.seeds("a");
         Group b = cluster.start("b");
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        HostInternals.beginJoinReminder(b, cluster.jvm("b").environment(), new PrintStream(printed, true, StandardCharsets.UTF_8));
+        HostInternals.beginJoinReminder(
+                b, cluster.jvm("b").environment(), new PrintStream(printed, true, StandardCharsets.UTF_8));
 
         cluster.run(80_000);
         String text = printed.toString(StandardCharsets.UTF_8);
@@ -88,7 +89,10 @@ class JoinTest extends Scenarios {
     @Tag("full")
     void a_waiting_node_prints_to_standard_error_if_slf4j_has_no_provider(@TempDir Path folder) throws Exception {
         Path errors = folder.resolve("errors");
-        Program.java(List.of("-Dslf4j.provider=" + NOP_FallbackServiceProvider.class.getName()), WaitingNode.class, List.of(protocol))
+        Program.java(
+                        List.of("-Dslf4j.provider=" + NOP_FallbackServiceProvider.class.getName()),
+                        WaitingNode.class,
+                        List.of(protocol))
                 .errorsTo(errors)
                 .start()
                 .process()
@@ -227,8 +231,7 @@ class JoinTest extends Scenarios {
         }
         cluster.run(1_000);
         cluster.start("c");
-        cluster.await(
-                "a transfer", () -> cluster.group("c").stateDetail().contains("is admitting this node"));
+        cluster.await("a transfer", () -> cluster.group("c").stateDetail().contains("is admitting this node"));
         cluster.kill("a");
         cluster.awaitTogether("b", "c");
 
@@ -315,8 +318,7 @@ class JoinTest extends Scenarios {
         cluster.startAll("a", "b");
         cluster.cut("c", "b");
         cluster.start("c");
-        cluster.await(
-                "a restored state", () -> cluster.group("c").stateDetail().contains("waiting for links with b"));
+        cluster.await("a restored state", () -> cluster.group("c").stateDetail().contains("waiting for links with b"));
         // The sponsor hears nothing of the joiner, which hears the sponsor all the time.
         cluster.cut("c", "a");
         cluster.run(7_000);
@@ -332,8 +334,7 @@ class JoinTest extends Scenarios {
         cluster.cut("c", "b");
         cluster.settings = cluster.settings.with("bootstrap", "always");
         cluster.start("c");
-        cluster.await(
-                "a restored state", () -> cluster.group("c").stateDetail().contains("waiting for links with b"));
+        cluster.await("a restored state", () -> cluster.group("c").stateDetail().contains("waiting for links with b"));
         List.of("a", "b").forEach(cluster::kill);
         cluster.awaitTogether("c");
         assertEquals(List.of("old"), cluster.history("c").entries);

@@ -51,8 +51,7 @@ class MemoryBudgetTest extends Scenarios {
         cluster.heapBytes = HEAP;
         cluster.transports = List.of("sim", "spare");
         cluster.startAll("a", "b");
-        Group other =
-                cluster.node("b").join(new GroupSettings("other", protocol, "spare", List.of(), Map.of()));
+        Group other = cluster.node("b").join(new GroupSettings("other", protocol, "spare", List.of(), Map.of()));
         cluster.run(300);
         assertTooLarge(submit(5 * MIB));
 
@@ -71,11 +70,9 @@ class MemoryBudgetTest extends Scenarios {
         assertEquals("", cluster.group("a").stateDetail());
 
         budget.reportState(90 * MIB);
-        cluster.await(
-                "slower writes", () -> cluster.group("a").stateDetail().contains("slowed down"));
+        cluster.await("slower writes", () -> cluster.group("a").stateDetail().contains("slowed down"));
         budget.reportSnapshot(-20 * MIB);
-        cluster.await(
-                "full speed", () -> cluster.group("a").stateDetail().isEmpty());
+        cluster.await("full speed", () -> cluster.group("a").stateDetail().isEmpty());
     }
 
     @ParameterizedTest
@@ -168,10 +165,7 @@ class MemoryBudgetTest extends Scenarios {
     void a_backup_whose_reader_stops_fails_only_if_writes_need_its_memory() {
         cluster.startAll("a");
         for (boolean isFull : List.of(false, true)) {
-            HostInternals.context(cluster.group("a"))
-                    .memory()
-                    .model(0, false)
-                    .reportSnapshot(isFull ? 1L << 40 : 0);
+            HostInternals.context(cluster.group("a")).memory().model(0, false).reportSnapshot(isFull ? 1L << 40 : 0);
             var backup = cluster.group("a").admin().backup(new ByteArrayOutputStream() {
                 @Override
                 public void flush() {

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A model's bundle is updated while its group runs. */
 class ModelBundleUpdatesTest extends Scenarios {
 
-
     private boolean take(String name) {
         return cluster.replaced(cluster.release(name, cluster.historyFactory(name)));
     }
@@ -116,8 +115,7 @@ class ModelBundleUpdatesTest extends Scenarios {
                         .views
                         .get(cluster.history("b").views.size() - 1)
                         .size());
-        cluster.await(
-                "equal tallies", () -> cluster.history("a").tallies.equals(cluster.history("b").tallies));
+        cluster.await("equal tallies", () -> cluster.history("a").tallies.equals(cluster.history("b").tallies));
     }
 
     @Test

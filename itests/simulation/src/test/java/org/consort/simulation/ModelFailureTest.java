@@ -33,7 +33,6 @@ class ModelFailureTest extends Scenarios {
     /** The executor that writes the state of this model to a rescue file. */
     private static final String RESCUE_OF_LATE = "rescue-" + AddedModelTest.LATE.name();
 
-
     @ParameterizedTest
     @ValueSource(strings = {"viewChanged", "tallied", "alarm"})
     void a_model_that_fails_to_decode_ends_its_member_with_that_reason(String method) {
@@ -145,8 +144,7 @@ class ModelFailureTest extends Scenarios {
 
     /** Nothing can be written to the data directory until the result is closed. */
     private Closeable breakDisk(String node) throws IOException {
-        Path data = Files.createDirectories(
-                cluster.machine(node).dataDirectory());
+        Path data = Files.createDirectories(cluster.machine(node).dataDirectory());
         Path away = Files.move(data, data.resolveSibling("away"));
         Files.createFile(data);
         return () -> {

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 /** A protocol's bundle is updated while its group runs. */
 class ProtocolBundleUpdateTest extends Scenarios {
 
-
     private CompletableFuture<Boolean> begin(String name) {
         return cluster.release(name, cluster.jvm(name).module(Fault.Part.PROTOCOL, protocol));
     }
@@ -123,8 +122,8 @@ class ProtocolBundleUpdateTest extends Scenarios {
         assertTrue(cluster.replaced(begin("b")));
         assertTrue(bring("b"));
 
-        CompletableFuture<Outcome<StackChangeResult>> changed = Outcome.of(
-                cluster.group("b").admin().changeStack(cluster.narrowStack()));
+        CompletableFuture<Outcome<StackChangeResult>> changed =
+                Outcome.of(cluster.group("b").admin().changeStack(cluster.narrowStack()));
         cluster.await("an outcome", changed::isDone);
 
         assertInstanceOf(Outcome.Done.class, changed.join());
@@ -135,8 +134,8 @@ class ProtocolBundleUpdateTest extends Scenarios {
     @Test
     void a_protocol_that_vanishes_between_the_vote_for_it_and_its_epoch_is_waited_for() {
         cluster.startAll("a", "b");
-        CompletableFuture<Outcome<StackChangeResult>> changed = Outcome.of(
-                cluster.group("a").admin().changeStack(cluster.narrowStack()));
+        CompletableFuture<Outcome<StackChangeResult>> changed =
+                Outcome.of(cluster.group("a").admin().changeStack(cluster.narrowStack()));
         LocalMember local = HostInternals.member(cluster.group("b"));
         cluster.await("b's vote", () -> local.state().vote().pending().isPresent());
         assertFalse(changed.isDone());

@@ -44,7 +44,6 @@ class ProtocolFailureTest extends Scenarios {
 
     private static final ProtocolStack FAULTY = ProtocolStack.of("faulty");
 
-
     /** Whether a node's protocol throws in a method. */
     private BiPredicate<String, String> fails = (node, method) -> false;
 
@@ -57,7 +56,7 @@ class ProtocolFailureTest extends Scenarios {
 
     @BeforeEach
     void installFaultyProtocol() {
-        cluster.extraProtocols = List.of( new InstalledProtocol(new Faulty(), Faulty.class.getName()));
+        cluster.extraProtocols = List.of(new InstalledProtocol(new Faulty(), Faulty.class.getName()));
     }
 
     @ParameterizedTest
@@ -286,7 +285,8 @@ class ProtocolFailureTest extends Scenarios {
         bootstrapOnFaulty();
         fails = (node, method) -> true;
         cluster.await("advice", () -> cluster.group("a").stateDetail().contains("PROTOCOL --force"));
-        cluster.groups.forEach((name, group) -> assertTrue(cluster.replaced(cluster.release(name, cluster.jvm(name).module(Fault.Part.PROTOCOL, "faulty")))));
+        cluster.groups.forEach((name, group) -> assertTrue(
+                cluster.replaced(cluster.release(name, cluster.jvm(name).module(Fault.Part.PROTOCOL, "faulty")))));
         cluster.run(60_000);
         var forced = (StackChangeResult)
                 assertInstanceOf(Outcome.Done.class, force(cluster.stack())).value();
@@ -355,11 +355,13 @@ class ProtocolFailureTest extends Scenarios {
         @Override
         public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
             enter(self.name(), "create");
-            AlteredProtocol altered = new AlteredProtocol(type(), isDurable ? new QuorumFactory() : cluster.factory(), method -> {
-                enter(self.name(), method);
-                return Optional.ofNullable(tails.get(self.name())).filter(tail -> method.equals("salvage"));
-            });
-            return altered.create(isDurable ? new Settings(type(), Map.of("storage", "durable")) : settings, self, context);
+            AlteredProtocol altered =
+                    new AlteredProtocol(type(), isDurable ? new QuorumFactory() : cluster.factory(), method -> {
+                        enter(self.name(), method);
+                        return Optional.ofNullable(tails.get(self.name())).filter(tail -> method.equals("salvage"));
+                    });
+            return altered.create(
+                    isDurable ? new Settings(type(), Map.of("storage", "durable")) : settings, self, context);
         }
 
         private void enter(String node, String method) {

@@ -22,9 +22,10 @@ class ReadPointTest extends Scenarios {
     @BeforeEach
     void removeReadPoints() {
         cluster.extraProtocols = List.of(new AlteredProtocol(
-                protocol, cluster.factory(), method -> method.equals("readIndex") ? Optional.of(false) : Optional.empty()));
+                protocol,
+                cluster.factory(),
+                method -> method.equals("readIndex") ? Optional.of(false) : Optional.empty()));
     }
-
 
     private <T> Outcome<T> await(CompletableFuture<Outcome<T>> outcome) {
         cluster.await("an outcome", outcome::isDone);

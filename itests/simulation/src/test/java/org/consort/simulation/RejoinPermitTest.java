@@ -13,7 +13,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class RejoinPermitTest extends Scenarios {
 
-
     @Test
     void one_member_at_a_time_may_leave_but_not_the_last() {
         cluster.startAll("a", "b", "c");

@@ -133,13 +133,12 @@ class RemainingCopiesTest {
             cluster.cutBoth("a", "b");
             cluster.cutBoth("a", "c");
             cluster.await("a waits", () -> cluster.group("a").state() == Group.State.BLOCKED);
-            copies = MemberParts.remainingCopies(
-                    HostInternals.member(cluster.group("a")));
+            copies = MemberParts.remainingCopies(HostInternals.member(cluster.group("a")));
         }
 
         /**
-         * A node may have asked, joined a member that is out of reach, and be the only one with its state now. Its request
-         * was on the way for long.
+         * A node may have asked, joined a member that is out of reach, and be the only one with its state now. Its
+         * request was on the way for long.
          */
         @Test
         void only_requests_count_that_were_sent_after_all_others_had_asked() {
@@ -212,7 +211,8 @@ class RemainingCopiesTest {
         void a_blocked_member_yields_to_newer_retained_state_without_a_file() {
             Group a = cluster.group("a");
             List<Path> files = cluster.rescueFiles("a");
-            StateCopy newer = new StateCopy(StateCopy.Kind.RETAINED, false, a.view().timeline(), 1, 1_000_000);
+            StateCopy newer =
+                    new StateCopy(StateCopy.Kind.RETAINED, false, a.view().timeline(), 1, 1_000_000);
 
             cluster.await("a yields", () -> {
                 retained = newer;

@@ -5,13 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.consort.Group;
 import org.consort.GroupListener;
+import org.consort.GroupSettings;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.database.Database;
 import org.consort.database.machine.DatabaseFactory;
@@ -19,28 +25,22 @@ import org.consort.host.durable.backup.BackupFile;
 import org.consort.host.durable.backup.OfflineModel;
 import org.consort.host.durable.backup.ReadOnlyDisk;
 import org.consort.host.durable.backup.SavedState;
+import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
+import org.consort.spi.Settings;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
 import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 import org.consort.testkit.sim.Seeds;
+import org.consort.testkit.sim.SimMachine;
+import org.consort.testkit.sim.SimSite;
 import org.consort.testkit.sim.Trace;
 import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Test;
-import java.nio.ByteBuffer;
-import java.util.function.LongConsumer;
-import java.util.stream.Stream;
-import org.consort.Group;
-import org.consort.GroupSettings;
-import org.consort.ProtocolStack;
-import org.consort.quorum.QuorumFactory;
-import org.consort.spi.Settings;
-import org.consort.spi.model.Entry;
-import org.consort.spi.model.Model;
-import org.consort.testkit.sim.SimMachine;
-import org.consort.testkit.sim.SimSite;
 
 /**
  * Both sides of a partition write. Afterwards, each acknowledged write is served, or is in a rescue file that
@@ -63,7 +63,8 @@ class RescueFileTest {
     void a_member_that_fails_before_its_first_durable_snapshot_writes_a_rescue_file() {
         FailingDatabase database = new FailingDatabase();
         try (SimSite site = new SimSite(1, List.of(new RingFactory(), new QuorumFactory()), List.of(database))) {
-            List<SimMachine> machines = Stream.of("a", "b", "c").map(site::machine).toList();
+            List<SimMachine> machines =
+                    Stream.of("a", "b", "c").map(site::machine).toList();
             GroupSettings settings = GroupSettings.named("orders")
                     .seeds(machines.stream().map(SimMachine::address).toArray(String[]::new));
             machines.forEach(machine -> machine.start(settings));
@@ -73,7 +74,9 @@ class RescueFileTest {
             Group c = machines.get(2).group().orElseThrow();
 
             machines.get(2).slowDisk(1_000);
-            machines.get(0).execute(() -> a.admin().changeStack(ProtocolStack.of("quorum").with("storage", "durable")));
+            machines.get(0)
+                    .execute(() ->
+                            a.admin().changeStack(ProtocolStack.of("quorum").with("storage", "durable")));
             pass.accept(200);
             assertEquals("quorum", c.stack().protocol());
             database.failingNode = "c";

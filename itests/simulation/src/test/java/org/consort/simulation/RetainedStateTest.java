@@ -153,8 +153,8 @@ class RetainedStateTest {
     }
 
     /**
-     * A node that was left out keeps the group's state until it has received it again, and nothing that only one side had
-     * is lost.
+     * A node that was left out keeps the group's state until it has received it again, and nothing that only one side
+     * had is lost.
      */
     @Nested
     class Scripted extends Scenarios {
@@ -174,7 +174,8 @@ class RetainedStateTest {
             assertTrue(b.stateDetail().matches(".*Bring the missing nodes back.*--force.*"), b.stateDetail());
             assertTrue(ConsortNode.hasLastCopy(b));
 
-            CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.admin().changeStack(b.stack(), Force.IF_BLOCKED));
+            CompletableFuture<Outcome<StackChangeResult>> outcome =
+                    Outcome.of(b.admin().changeStack(b.stack(), Force.IF_BLOCKED));
             cluster.await("an outcome", outcome::isDone);
             assertTrue(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
             cluster.awaitTogether("b");
@@ -185,7 +186,8 @@ class RetainedStateTest {
         @Test
         void retained_state_is_not_forced_while_a_member_is_in_reach() {
             cluster.startAll("a", "b", "c");
-            for (int delay : Seeds.sample(IntStream.range(0, 134).mapToObj(i -> 3 * i).toList())) {
+            for (int delay :
+                    Seeds.sample(IntStream.range(0, 134).mapToObj(i -> 3 * i).toList())) {
                 cluster.cutBoth("c", "a");
                 cluster.cutBoth("c", "b");
                 cluster.awaitTogether("a", "b");
@@ -204,8 +206,8 @@ class RetainedStateTest {
         }
 
         /**
-         * An operator forces the oldest copy to continue, and it has more entries in the end than the state that another
-         * node had retained.
+         * An operator forces the oldest copy to continue, and it has more entries in the end than the state that
+         * another node had retained.
          */
         @Test
         void retained_state_that_the_forced_group_lacks_goes_to_a_file() throws IOException {
@@ -264,8 +266,7 @@ class RetainedStateTest {
             cluster.run(100);
 
             assertEquals(Group.State.LEFT, c.state());
-            try (Stream<Path> files =
-                    Files.list(cluster.machine("c").dataDirectory())) {
+            try (Stream<Path> files = Files.list(cluster.machine("c").dataDirectory())) {
                 Path saved = files.filter(file -> file.toString().endsWith(".backup"))
                         .findAny()
                         .orElseThrow();
@@ -274,8 +275,8 @@ class RetainedStateTest {
         }
 
         /**
-         * The node continued with what it had retained. All of that may be missing elsewhere, not only what it has ordered
-         * since.
+         * The node continued with what it had retained. All of that may be missing elsewhere, not only what it has
+         * ordered since.
          */
         @Test
         void a_member_that_continued_with_retained_state_saves_all_of_it_when_it_yields() throws IOException {
@@ -292,8 +293,8 @@ class RetainedStateTest {
         }
 
         /**
-         * It has only what was ordered since it joined as entries. If it has to yield to a side that was forced, that lacks
-         * more than those.
+         * It has only what was ordered since it joined as entries. If it has to yield to a side that was forced, that
+         * lacks more than those.
          */
         @Test
         void a_member_that_joined_after_a_split_saves_the_whole_state_when_it_yields() throws IOException {
@@ -370,7 +371,8 @@ class RetainedStateTest {
             cluster.secret("other");
             Group b = cluster.start("b");
             cluster.await("the denial", () -> a.stateDetail().contains("denies access to this node"));
-            assertTrue(a.stateDetail().contains("'security'") && !a.stateDetail().contains("--force"), a.stateDetail());
+            assertTrue(
+                    a.stateDetail().contains("'security'") && !a.stateDetail().contains("--force"), a.stateDetail());
             cluster.await("advice", () -> b.stateDetail().contains("secrets"));
             assertFalse(b.stateDetail().contains("bootstrap=always"), b.stateDetail());
         }
@@ -407,7 +409,8 @@ class RetainedStateTest {
 
         private void force(String name, Force how) {
             Group group = cluster.group(name);
-            CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(group.admin().changeStack(group.stack(), how));
+            CompletableFuture<Outcome<StackChangeResult>> outcome =
+                    Outcome.of(group.admin().changeStack(group.stack(), how));
             cluster.await("an outcome", outcome::isDone);
             assertTrue(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
         }

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.consort.Group;
@@ -125,7 +124,10 @@ final class ScriptedCluster implements AutoCloseable {
     /** Starts a node on a machine with another name. */
     Group start(String name, String machine) {
         SimJvm jvm = machine(machine).launch(new SimJvm.Options(heapBytes, keepsFiles));
-        Stream.of(List.of(new RingFactory(), new QuorumFactory(), new HistoryModel.Factory()), extraProtocols, extraModels)
+        Stream.of(
+                        List.of(new RingFactory(), new QuorumFactory(), new HistoryModel.Factory()),
+                        extraProtocols,
+                        extraModels)
                 .flatMap(List::stream)
                 .forEach(jvm::install);
         jvms.put(machine, jvm);

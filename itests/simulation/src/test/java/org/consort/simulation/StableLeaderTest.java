@@ -1,6 +1,5 @@
 package org.consort.simulation;
 
-import org.consort.Statistics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.consort.Statistics;
 import org.consort.simulation.SilentMemberTest.Stack;
 import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;

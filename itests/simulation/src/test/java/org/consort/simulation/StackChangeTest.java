@@ -193,8 +193,6 @@ class StackChangeTest {
     @Nested
     class Scripted extends Scenarios {
 
-
-
         private ProtocolStack narrow() {
             return cluster.narrowStack().over("sim");
         }
@@ -204,7 +202,8 @@ class StackChangeTest {
             return new AlteredProtocol(
                     "stalling",
                     cluster.factory(),
-                    method -> method.equals("canSubmit") && cluster.history("a").entries.size() >= entries
+                    method -> method.equals("canSubmit")
+                                    && cluster.history("a").entries.size() >= entries
                             ? Optional.of(false)
                             : Optional.empty());
         }
@@ -247,7 +246,8 @@ class StackChangeTest {
                 outcomes.add(cluster.history(at).add(at + i));
                 if (i % 200 == 100) {
                     changes.add(Outcome.of(cluster.group(at)
-                            .admin().changeStack(cluster.stack().with("window.bytes", String.valueOf(4_096 + i)))));
+                            .admin()
+                            .changeStack(cluster.stack().with("window.bytes", String.valueOf(4_096 + i)))));
                 }
                 cluster.run(1);
             }
@@ -280,7 +280,8 @@ class StackChangeTest {
                     Outcome.of(cluster.group("b").admin().changeStack(narrow()));
             cluster.run(10);
             long from = cluster.nowNanos();
-            CompletableFuture<Outcome<ByteBuffer>> outcome = cluster.history("b").add("behind the consent");
+            CompletableFuture<Outcome<ByteBuffer>> outcome =
+                    cluster.history("b").add("behind the consent");
             cluster.await("an outcome", outcome::isDone);
 
             assertInstanceOf(Outcome.Done.class, outcome.join());
@@ -327,10 +328,10 @@ class StackChangeTest {
             Outcome.NotExecuted<?> refused =
                     assertInstanceOf(Outcome.NotExecuted.class, change("b", ProtocolStack.of("other")));
             assertTrue(
-                    refused.detail().startsWith("a can't: it has no protocol 'other', only [quorum, ring]"), refused.detail());
+                    refused.detail().startsWith("a can't: it has no protocol 'other', only [quorum, ring]"),
+                    refused.detail());
             assertEquals(1, cluster.group("a").epoch());
-            assertEquals(
-                    cluster.stack().over("sim"), cluster.group("b").stack());
+            assertEquals(cluster.stack().over("sim"), cluster.group("b").stack());
             cluster.await("an entry", cluster.history("a").add("goes on")::isDone);
         }
 
@@ -349,8 +350,9 @@ class StackChangeTest {
             cluster.extraProtocols = List.of(new Other("other", cluster.factory()));
             cluster.startAll("a", "b");
             cluster.pause("b");
-            CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(
-                    cluster.group("a").admin().changeStack(ProtocolStack.of("other").with("most", "2")));
+            CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(cluster.group("a")
+                    .admin()
+                    .changeStack(ProtocolStack.of("other").with("most", "2")));
             cluster.start("c");
             cluster.run(50);
             cluster.resume("b");
@@ -373,8 +375,7 @@ class StackChangeTest {
             cluster.awaitTogether("a", "b", "c");
             assertEquals(2, c.epoch());
             assertEquals(narrow(), c.stack());
-            assertInstanceOf(
-                    Outcome.Done.class, change("c", cluster.stack().with("window.bytes", "9000")));
+            assertInstanceOf(Outcome.Done.class, change("c", cluster.stack().with("window.bytes", "9000")));
             awaitEpoch(3);
         }
 
@@ -401,8 +402,7 @@ class StackChangeTest {
         void a_protocol_that_orders_nothing_any_more_is_reported_and_can_be_forced_out(String forcedAt) {
             cluster.extraProtocols = List.of(stallingAfter(30));
             cluster.startAll("a", "b", "c");
-            assertInstanceOf(
-                    Outcome.Done.class, change("a", ProtocolStack.of("stalling")));
+            assertInstanceOf(Outcome.Done.class, change("a", ProtocolStack.of("stalling")));
             Group c = cluster.group("c");
             cluster.run(1_000);
             cluster.submit("c", "one");
@@ -410,7 +410,8 @@ class StackChangeTest {
                 cluster.history("c").add("more");
                 cluster.run(100);
             }
-            CompletableFuture<Outcome<StackChangeResult>> hangs = Outcome.of(c.admin().changeStack(narrow()));
+            CompletableFuture<Outcome<StackChangeResult>> hangs =
+                    Outcome.of(c.admin().changeStack(narrow()));
             cluster.await("a report", () -> c.state() == Group.State.BLOCKED);
 
             assertTrue(
@@ -434,7 +435,8 @@ class StackChangeTest {
         @Test
         void who_is_in_no_view_is_told_so() {
             Group b = cluster.start("b");
-            CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.admin().changeStack(narrow()));
+            CompletableFuture<Outcome<StackChangeResult>> outcome =
+                    Outcome.of(b.admin().changeStack(narrow()));
             cluster.await("an outcome", outcome::isDone);
             assertInstanceOf(Outcome.NotExecuted.class, outcome.join());
         }

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 /** Messages with an id are delivered once, whoever submits them again. */
 class SubmittedOnceTest extends Scenarios {
 
-
     private List<Message> receivedBy(String name) {
         List<Message> heard = new ArrayList<>();
         cluster.group(name).listen(new GroupListener() {

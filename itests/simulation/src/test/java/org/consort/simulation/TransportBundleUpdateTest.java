@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A transport's bundle is updated while its group runs. */
 class TransportBundleUpdateTest extends Scenarios {
 
-
     private boolean take(String name) {
         Transport old = cluster.transport(name, "sim");
         boolean gone = cluster.replaced(cluster.release(name, old));
@@ -167,8 +166,7 @@ class TransportBundleUpdateTest extends Scenarios {
         assertTrue(cluster.replaced(cluster.release("c", old)));
         old.close();
         cluster.awaitTogether("a", "b");
-        cluster.await(
-                "c's search", () -> cluster.group("c").stateDetail().contains("this node does not have"));
+        cluster.await("c's search", () -> cluster.group("c").stateDetail().contains("this node does not have"));
 
         moveTo("sim");
 

@@ -23,8 +23,6 @@ import org.junit.jupiter.api.Test;
 /** Moves running groups from one transport to another. */
 class TransportMigrationTest extends Scenarios {
 
-
-
     @BeforeEach
     void twoTransports() {
         cluster.transports = List.of("sim", "other");
@@ -52,7 +50,8 @@ class TransportMigrationTest extends Scenarios {
     private void awaitLinksOver(String transport, int count) {
         cluster.await(
                 count + " channels over " + transport,
-                () -> cluster.groups.keySet().stream().filter(name -> cluster.jvm(name).isLinked(transport))
+                () -> cluster.groups.keySet().stream()
+                                .filter(name -> cluster.jvm(name).isLinked(transport))
                                 .count()
                         == count);
     }
@@ -107,7 +106,8 @@ class TransportMigrationTest extends Scenarios {
             String at = String.valueOf((char) ('a' + i % 3));
             outcomes.add(cluster.history(at).add(at + i));
             if (i % 500 == 100) {
-                changes.add(Outcome.of(cluster.group(at).admin().changeStack(changes.size() % 2 == 0 ? over("other") : over("sim"))));
+                changes.add(Outcome.of(
+                        cluster.group(at).admin().changeStack(changes.size() % 2 == 0 ? over("other") : over("sim"))));
             }
             cluster.run(1);
         }
@@ -232,9 +232,7 @@ class TransportMigrationTest extends Scenarios {
         cluster.startAll("a", "b", "c");
         CompletableFuture<Outcome<StackChangeResult>> change =
                 Outcome.of(cluster.group("a").admin().changeStack(over("other")));
-        cluster.await(
-                "links over the other transport",
-                () -> cluster.jvm("c").isLinked("other"));
+        cluster.await("links over the other transport", () -> cluster.jvm("c").isLinked("other"));
         cluster.kill("c");
         cluster.await("an outcome", change::isDone);
         assertInstanceOf(Outcome.Done.class, change.join());

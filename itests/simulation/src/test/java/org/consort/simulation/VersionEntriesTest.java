@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** No member can raise a version level by itself. */
 class VersionEntriesTest extends Scenarios {
     private static final List<String> NODES = List.of("a", "b");
+
     @BeforeEach
     void setSeeds() {
         cluster.seeds("a", "b");

@@ -1,9 +1,7 @@
 package org.consort.testkit.sim;
 
-import org.consort.Statistics;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import org.consort.View;
 
 /**
@@ -22,7 +20,8 @@ public record ByVotes(String type, boolean isProven) implements SurvivalPolicy {
     @Override
     public boolean mayStall(List<Left> left) {
         Left furthest = left.stream()
-                .max(Comparator.comparingLong((Left member) -> member.statistics().number(type + ".last.term", 0))
+                .max(Comparator.comparingLong(
+                                (Left member) -> member.statistics().number(type + ".last.term", 0))
                         .thenComparingLong(member -> member.statistics().number(type + ".last.position", 0)))
                 .orElseThrow();
         List<String> former = furthest.statistics().list(type + ".voters.former");

@@ -88,7 +88,8 @@ final class SimBundles implements ModuleRegistry {
 
     /** Starts a bundle whose version is higher than the active versions of its module. */
     void startHighest(SimMachine.Module module, Object service) {
-        int highest = versions(module).stream().mapToInt(each -> each.version).max().orElse(0);
+        int highest =
+                versions(module).stream().mapToInt(each -> each.version).max().orElse(0);
         start(module, highest + 1, service, false);
     }
 

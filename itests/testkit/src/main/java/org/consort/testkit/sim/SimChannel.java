@@ -328,7 +328,8 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
     /** Whether an outgoing link is up. */
     boolean isLinked() {
         return links.keySet().stream()
-                .anyMatch(peer -> context.network.link(this, peer).filter(SimLink::isUp).isPresent());
+                .anyMatch(peer ->
+                        context.network.link(this, peer).filter(SimLink::isUp).isPresent());
     }
 
     /** Resets the links to an address. */

@@ -85,8 +85,8 @@ public final class SimJvm {
     }
 
     /**
-     * Sets what {@link Environment#mayBlock} answers. No simulated task can wait, so an executor that would wait has
-     * to be {@linkplain #hold held} while this is true.
+     * Sets what {@link Environment#mayBlock} answers. No simulated task can wait, so an executor that would wait has to
+     * be {@linkplain #hold held} while this is true.
      */
     public void setMayBlock(boolean mayBlock) {
         environment.setMayBlock(mayBlock);

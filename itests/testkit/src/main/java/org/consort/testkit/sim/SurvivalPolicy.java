@@ -1,10 +1,9 @@
 package org.consort.testkit.sim;
 
-import org.consort.Statistics;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.View;
 
 /**
