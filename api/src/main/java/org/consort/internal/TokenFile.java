@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.consort.spi.Role;
 
 /**
  * The tokens of clients, from a file of lines {@code NAME = TOKEN}, or {@code NAME:ROLE = TOKEN} for less than all

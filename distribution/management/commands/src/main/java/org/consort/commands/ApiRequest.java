@@ -18,7 +18,7 @@ import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.VoterId;
 import org.consort.feature.FeatureReader;
-import org.consort.internal.Role;
+import org.consort.spi.Role;
 import org.jspecify.annotations.Nullable;
 
 /**

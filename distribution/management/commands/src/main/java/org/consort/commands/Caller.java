@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import org.consort.internal.Role;
+import org.consort.spi.Role;
 
 /** The sender of a request, and its connection. */
 public interface Caller {

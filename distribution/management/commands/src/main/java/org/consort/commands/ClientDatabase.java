@@ -21,7 +21,7 @@ import org.consort.database.Row;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionStep;
-import org.consort.internal.Role;
+import org.consort.spi.Role;
 import org.consort.monitoring.Inventory;
 
 /**

@@ -1,7 +1,7 @@
 package org.consort.commands;
 
 import java.util.List;
-import org.consort.internal.Role;
+import org.consort.spi.Role;
 import org.consort.monitoring.Inventory;
 
 /** The lists of the console. */

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consort.internal.Role;
+import org.consort.spi.Role;
 
 /**
  * An operation of a node.

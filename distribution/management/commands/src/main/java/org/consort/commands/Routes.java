@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.consort.internal.NameSuggestions;
-import org.consort.internal.Role;
+import org.consort.spi.Role;
 
 /**
  * All operations of the HTTP API. To add another model, add its handlers here, and its operations to

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.consort.commands.ApiResponse;
 import org.consort.commands.Problem;
 import org.consort.commands.Refusals;
-import org.consort.internal.Role;
+import org.consort.spi.Role;
 import org.consort.internal.TokenFile;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.servlet.context.ServletContextHelper;

@@ -28,7 +28,7 @@ import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
-import org.consort.internal.Role;
+import org.consort.spi.Role;
 import org.consort.internal.Utf8;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.junit.ConsortExtension;

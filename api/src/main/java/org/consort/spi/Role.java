@@ -1,11 +1,13 @@
-package org.consort.internal;
+package org.consort.spi;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.consort.Provisional;
 
-/** What the client with a token may do. Each role includes those before it. See {@link TokenFile}. */
+/** What the client with a token may do. Each role includes those before it. */
+@Provisional
 public enum Role {
     /** Sees metrics, health, and the state of groups, but no data. */
     READ,
