@@ -49,7 +49,6 @@
     <module>abstractions/database</module>
     <module>abstractions/equilibrium</module>
     <module>abstractions/collectives</module>
-    <module>distribution/addons/features/model</module>
     <module>abstractions/memory</module>
     <module>abstractions/services</module>
     <module>abstractions/objects</module>
@@ -59,20 +58,11 @@
     <module>distribution/management/commands</module>
     <module>distribution/container/launcher</module>
     <module>distribution/container/shell</module>
-    <module>distribution/addons/features/deployer</module>
     <module>distribution/management/http</module>
-    <module>distribution/addons/scheduler/service</module>
-    <module>distribution/addons/standby</module>
-    <module>distribution/addons/etcd</module>
     <module>distribution/management/metrics</module>
     <module>distribution/management/console</module>
-    <module>distribution/addons/webconsole</module>
     <module>distribution/demo</module>
     <module>distribution/maven/embedded</module>
-    <module>distribution/addons/spring-integration</module>
-    <module>distribution/addons/shedlock</module>
-    <module>distribution/addons/micrometer</module>
-    <module>distribution/addons/spring-boot</module>
     <module>distribution/container/osgi</module>
     <module>distribution/maven/bom</module>
     <module>distribution</module>
@@ -116,6 +106,9 @@
     <nullaway.jspecify>false</nullaway.jspecify>
     <!-- Error Prone's own errors, and those of its warnings that have found real bugs in code like this. -->
     <error-prone.checks>-XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -Xep:BadImport:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:EqualsGetClass:ERROR -Xep:EqualsUnsafeCast:ERROR -Xep:Finally:ERROR -Xep:IntLongMath:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:MixedMutabilityReturnType:ERROR -Xep:NarrowCalculation:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ObjectToString:ERROR -Xep:ReferenceEquality:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR -Xep:WaitNotInLoop:ERROR</error-prone.checks>
+
+    <!-- The build folder of any module, relative to that module. -->
+    <consort.target>target</consort.target>
 
     <!-- The archives are only for downloads. A local build needs only the folder. -->
     <archives.skip>true</archives.skip>
@@ -209,11 +202,6 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-collectives</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.consort</groupId>
-        <artifactId>consort-features</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -333,26 +321,6 @@
       </dependency>
       <dependency>
         <groupId>org.consort</groupId>
-        <artifactId>consort-spring-integration</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.consort</groupId>
-        <artifactId>consort-shedlock</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.consort</groupId>
-        <artifactId>consort-micrometer</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.consort</groupId>
-        <artifactId>consort-spring-boot-starter</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.consort</groupId>
         <artifactId>consort-launcher</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -364,11 +332,6 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-shell</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.consort</groupId>
-        <artifactId>consort-deployer</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -395,21 +358,6 @@
         <groupId>org.osgi</groupId>
         <artifactId>org.osgi.util.converter</artifactId>
         <version>1.0.9</version>
-      </dependency>
-      <dependency>
-        <groupId>org.consort</groupId>
-        <artifactId>consort-scheduler</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.consort</groupId>
-        <artifactId>consort-standby</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.consort</groupId>
-        <artifactId>consort-etcd</artifactId>
-        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.consort</groupId>
@@ -455,11 +403,6 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-console</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.consort</groupId>
-        <artifactId>consort-webconsole</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -810,6 +753,18 @@ Consort-Holds: node
 
   <profiles>
     <profile>
+      <!-- Active unless the add-ons have been deleted. -->
+      <id>addons</id>
+      <activation>
+        <file>
+          <exists>${basedir}/distribution/addons/pom.xml</exists>
+        </file>
+      </activation>
+      <modules>
+        <module>distribution/addons</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- The tier that CI runs. It needs root, and the programs that .ci/run installs. -->
       <id>full</id>
       <properties>
@@ -958,6 +913,7 @@ Consort-Holds: node
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <consort.target>target/quick</consort.target>
       </properties>
       <build>
         <!-- A separate folder, so that a later build does not mistake these classes for checked ones. -->

@@ -71,10 +71,6 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
-      <artifactId>consort-features</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
       <artifactId>consort-memory</artifactId>
     </dependency>
     <dependency>
@@ -91,30 +87,7 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
-      <artifactId>consort-deployer</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
       <artifactId>consort-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
-      <artifactId>consort-scheduler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
-      <artifactId>consort-standby</artifactId>
-    </dependency>
-    <!-- The bundle contains its libraries. -->
-    <dependency>
-      <groupId>org.consort</groupId>
-      <artifactId>consort-etcd</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
@@ -184,45 +157,6 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <!-- The Felix Web Console, which is disabled by default. -->
-    <dependency>
-      <groupId>org.consort</groupId>
-      <artifactId>consort-webconsole</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.felix</groupId>
-      <artifactId>org.apache.felix.webconsole</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.felix</groupId>
-      <artifactId>org.apache.felix.webconsole.plugins.ds</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.felix</groupId>
-      <artifactId>org.apache.felix.inventory</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.owasp.encoder</groupId>
-      <artifactId>encoder</artifactId>
     </dependency>
     <!-- Felix HTTP requires it for forms with file uploads. -->
     <dependency>
@@ -295,4 +229,26 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Active unless the add-ons have been deleted. -->
+      <id>addons</id>
+      <activation>
+        <file>
+          <exists>${basedir}/addons/pom.xml</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <!-- Only for the build order: the assembly copies that module's folder. -->
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-addons</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

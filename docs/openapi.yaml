@@ -592,7 +592,7 @@ paths:
   /v1/groups/{group}/inventory/{list}:
     parameters:
       - $ref: "#/components/parameters/group"
-      - { name: list, in: path, required: true, schema: { enum: [elections, locks, maps, queues, services, features, regions, agreements, voters, standby] } }
+      - { name: list, in: path, required: true, description: "features and standby come from add-ons. Other extensions may add more", schema: { type: string, examples: [elections, locks, maps, queues, services, regions, agreements, voters, features, standby] } }
     get:
       operationId: getInventory
       summary: Read a page of one of the console's lists
@@ -1343,6 +1343,32 @@ paths:
                   protocols: { type: array, items: { type: string } }
                   transports: { type: array, items: { type: string } }
                   modules: { type: array, items: { $ref: "#/components/schemas/Texts" }, description: "The kind, type, bundle and version of each" }
+        default: { $ref: "#/components/responses/Problem" }
+  /v1/extensions:
+    get:
+      operationId: listExtensions
+      summary: List what bundles have added to this node, for the console and the command line. Provisional
+      responses:
+        "200":
+          description: The extensions that the node uses, sorted by name
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [extensions]
+                additionalProperties: false
+                properties:
+                  extensions:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, commands, lists, consoleScript]
+                      additionalProperties: false
+                      properties:
+                        name: { type: string }
+                        commands: { type: array, items: { type: object }, description: The commands that a client can run without code of the extension }
+                        lists: { type: array, items: { type: object }, description: "The name, title and columns of each list of the inventory" }
+                        consoleScript: { type: boolean, description: Whether /console/extension-NAME.js exists }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/statistics:
     parameters:

@@ -16,7 +16,6 @@
     <!-- No other module depends on it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <consort.target>target</consort.target>
     <forkCount>${critical.forks}</forkCount>
     <consort.prepare>false</consort.prepare>
     <!-- In both tiers: each framework in the test's JVM has classes of its own, and lives for a few seconds. -->
@@ -131,11 +130,6 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
-      <artifactId>consort-features</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
       <artifactId>consort-memory</artifactId>
       <scope>test</scope>
     </dependency>
@@ -211,6 +205,12 @@
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-processes</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- The compiler reads the annotations of classes that the tests instantiate. -->
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.service.component.annotations</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -292,6 +292,90 @@
 
   <profiles>
     <profile>
+      <!-- Active unless the add-ons have been deleted. -->
+      <id>addons</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../../distribution/addons/pom.xml</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-features-api</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-features</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-features-commands</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-scheduler-api</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-scheduler</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-standby</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-etcd</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- If the add-ons have been deleted, these tests do not compile. -->
+      <id>core</id>
+      <activation>
+        <file>
+          <missing>${basedir}/../../distribution/addons/pom.xml</missing>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <testExcludes>
+                <exclude>**/SchedulerCrashTest.java</exclude>
+                <exclude>**/load/SchedulerLoad.java</exclude>
+                <exclude>**/load/FrameworkProbe.java</exclude>
+              </testExcludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>full</id>
       <properties>
         <!-- The class archive pays for itself after a few containers. -->
@@ -306,7 +390,6 @@
         <forkCount>1</forkCount>
         <groups>outside &amp; !ratis</groups>
         <excludedGroups/>
-        <consort.target>target/quick</consort.target>
       </properties>
       <build>
         <plugins>

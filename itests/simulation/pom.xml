@@ -58,10 +58,6 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
-      <artifactId>consort-features</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
       <artifactId>consort-memory</artifactId>
     </dependency>
     <dependency>

@@ -110,6 +110,19 @@
       <artifactId>org.osgi.service.metatype.annotations</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- For the command that runs in the launcher. The bundle does not import its packages. -->
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-launcher</artifactId>
+      <scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-commands</artifactId>
+      <scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-junit</artifactId>
@@ -172,7 +185,7 @@
   lib/perfmark-api.jar=perfmark-api-[0-9][0-9.]*.jar;lib:=true, \
   lib/netty-codec-http.jar=netty-codec-http-[0-9][0-9.]*Final.jar;lib:=true, \
   lib/netty-codec-http2.jar=netty-codec-http2-[0-9][0-9.]*Final.jar;lib:=true
-Import-Package: org.consort.*, org.osgi.*, org.slf4j, javax.crypto.*, javax.naming.*, javax.net.*, javax.security.*, \
+Import-Package: !org.consort.launcher.*, !org.consort.commands, org.consort.*, org.osgi.*, org.slf4j, javax.crypto.*, javax.naming.*, javax.net.*, javax.security.*, \
   io.netty.bootstrap, io.netty.buffer, io.netty.channel.*, io.netty.handler.codec, io.netty.handler.codec.base64, \
   io.netty.handler.logging, io.netty.handler.ssl.*, io.netty.handler.stream, io.netty.handler.timeout, io.netty.resolver, \
   io.netty.util.*, sun.misc;resolution:=optional, !*

@@ -27,14 +27,17 @@
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-micrometer</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-shedlock</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-spring-integration</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

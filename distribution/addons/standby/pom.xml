@@ -17,6 +17,23 @@
       <groupId>org.consort</groupId>
       <artifactId>consort-commands</artifactId>
     </dependency>
+    <!-- For the command that runs in the launcher. The bundle does not import its packages. -->
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-launcher</artifactId>
+      <scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.service.component.annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>osgi.core</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-database</artifactId>
@@ -30,16 +47,6 @@
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-processes</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.osgi</groupId>
-      <artifactId>org.osgi.service.component.annotations</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.osgi</groupId>
-      <artifactId>osgi.core</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- Only the jar of the commands contains these, and 'mvn test' builds no jars. -->
@@ -60,6 +67,12 @@
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
+        <configuration>
+          <!-- Only a candidate uses these two, and it runs outside the container. -->
+          <bnd><![CDATA[
+Import-Package: !org.jspecify.*, !org.consort.launcher.*, !sun.misc, *
+]]></bnd>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -16,6 +16,7 @@
   <properties>
     <pax-logging.version>2.3.2</pax-logging.version>
     <folder>${project.build.directory}/consort-osgi</folder>
+    <addon.requirements/>
   </properties>
 
   <dependencies>
@@ -55,11 +56,6 @@
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-shell</artifactId>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
-      <artifactId>consort-etcd</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
@@ -317,6 +313,38 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Active unless the add-ons have been deleted. -->
+      <id>addons</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../../addons/pom.xml</exists>
+        </file>
+      </activation>
+      <properties>
+        <addon.requirements>, bnd.identity;id=consort-features</addon.requirements>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-etcd</artifactId>
+          <version>${project.version}</version>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-features-commands</artifactId>
+          <version>${project.version}</version>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-standby</artifactId>
+          <version>${project.version}</version>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>release</id>
       <build>

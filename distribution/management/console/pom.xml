@@ -28,6 +28,10 @@
       <artifactId>org.osgi.service.component.annotations</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-commands</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -117,4 +117,30 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Unless the add-ons have been deleted, the tests check the alerts for their gauges. -->
+      <id>addons</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../../addons/pom.xml</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-scheduler</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-standby</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

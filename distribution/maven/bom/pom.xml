@@ -103,6 +103,16 @@
       </dependency>
       <dependency>
         <groupId>org.consort</groupId>
+        <artifactId>consort-features-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-features-commands</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
         <artifactId>consort-memory</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -179,6 +189,11 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-scheduler</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-scheduler-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -64,11 +64,6 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
-      <artifactId>consort-features</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
       <artifactId>consort-memory</artifactId>
       <scope>runtime</scope>
     </dependency>
@@ -78,4 +73,36 @@
       <scope>runtime</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- If the add-ons have been deleted, this profile takes the place of the default one. -->
+      <id>core</id>
+      <activation>
+        <file>
+          <missing>${basedir}/../../addons/pom.xml</missing>
+        </file>
+      </activation>
+    </profile>
+    <profile>
+      <!-- A node can join a group only if it has all of its models, and the groups of containers have this one. -->
+      <id>addons</id>
+      <activation>
+        <activeByDefault>true</activeByDefault>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-features-api</artifactId>
+          <version>${project.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-features</artifactId>
+          <version>${project.version}</version>
+          <scope>runtime</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

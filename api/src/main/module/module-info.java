@@ -6,12 +6,9 @@ module org.consort.api {
     exports org.consort.control;
     exports org.consort.database;
     exports org.consort.equilibrium;
-    exports org.consort.feature;
     exports org.consort.memory;
-    exports org.consort.scheduler;
     exports org.consort.service;
     exports org.consort.spi;
-    exports org.consort.spi.feature;
     exports org.consort.spi.memory;
     exports org.consort.spi.model;
     exports org.consort.spi.protocol;
@@ -26,6 +23,7 @@ module org.consort.api {
             org.consort.database,
             org.consort.equilibrium,
             org.consort.etcd,
+            org.consort.feature,
             org.consort.host,
             org.consort.junit,
             org.consort.memory,

@@ -45,6 +45,15 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-scheduler-api</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-commands</artifactId>
+    </dependency>
     <!-- The tests run complete nodes. -->
     <dependency>
       <groupId>org.consort</groupId>
@@ -74,6 +83,17 @@
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Only the jar of the commands contains these, and 'mvn test' builds no jars. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>commons-cli</groupId>
+      <artifactId>commons-cli</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

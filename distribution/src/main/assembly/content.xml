@@ -10,7 +10,6 @@
         <include>org.consort:consort-launcher</include>
         <!-- For the command line. The container uses the copy in bundles/. -->
         <include>org.consort:consort-commands</include>
-        <include>org.consort:consort-standby</include>
         <include>org.jline:jline-reader</include>
         <include>org.jline:jline-terminal</include>
         <include>org.apache.felix:org.apache.felix.framework</include>
@@ -55,12 +54,10 @@
         <exclude>org.consort:consort-commands</exclude>
         <exclude>org.consort:consort-shell</exclude>
         <exclude>org.consort:consort-http</exclude>
-        <exclude>org.consort:consort-scheduler</exclude>
-        <exclude>org.consort:consort-standby</exclude>
-        <exclude>org.consort:consort-etcd</exclude>
         <exclude>org.consort:consort-metrics</exclude>
         <exclude>org.consort:consort-console</exclude>
-        <exclude>org.consort:consort-webconsole</exclude>
+        <exclude>org.consort:consort-ratis</exclude>
+        <exclude>org.consort:consort-addons</exclude>
       </excludes>
     </dependencySet>
     <!-- After all modules that groups need, because configurations from the last run are available as soon as the node starts. -->
@@ -87,24 +84,22 @@
         <include>org.apache.felix:org.apache.felix.fileinstall</include>
       </includes>
     </dependencySet>
-    <!-- Bundles that use groups start while these form: the commands, and the services built on groups. -->
+    <!-- Bundles that use groups start while these form: the commands, and most add-ons. -->
     <dependencySet>
       <outputDirectory>bundles/7</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>org.apache.felix:org.apache.felix.metatype</include>
         <include>org.apache.felix:org.apache.felix.gogo.*</include>
-        <include>org.consort:consort-scheduler</include>
       </includes>
     </dependencySet>
-    <!-- Levels above the container's initial one: started when the groups have formed, if HTTP is configured, or at once for etcd. The server
+    <!-- Levels above the container's initial one: started when the groups have formed, if HTTP is configured. The server
          is last, because its configuration has been corrected by then. -->
     <dependencySet>
       <outputDirectory>bundles/20</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>org.consort:consort-http</include>
-        <include>org.consort:consort-etcd</include>
         <include>org.consort:consort-metrics</include>
         <include>io.prometheus:*</include>
         <include>com.google.code.findbugs:jsr305</include>
@@ -121,15 +116,13 @@
         <include>org.apache.felix:org.apache.felix.http.jetty12</include>
       </includes>
     </dependencySet>
-    <!-- No start level: installed if 'webconsole = true' is configured. -->
+    <!-- No start level: a container starts an example only if it is copied into deploy/. -->
     <dependencySet>
-      <outputDirectory>webconsole</outputDirectory>
+      <outputDirectory>examples</outputDirectory>
+      <outputFileNameMapping>${artifact.artifactId}.${artifact.extension}</outputFileNameMapping>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
-        <include>org.consort:consort-webconsole</include>
-        <include>org.apache.felix:org.apache.felix.webconsole*</include>
-        <include>org.apache.felix:org.apache.felix.inventory</include>
-        <include>org.owasp.encoder:encoder</include>
+        <include>org.consort:consort-ratis</include>
       </includes>
     </dependencySet>
     <dependencySet>
@@ -142,6 +135,11 @@
     </dependencySet>
   </dependencySets>
   <fileSets>
+    <!-- The add-ons arrange their own files. Without them, this folder does not exist. -->
+    <fileSet>
+      <directory>addons/${consort.target}/files</directory>
+      <outputDirectory>/</outputDirectory>
+    </fileSet>
     <fileSet>
       <directory>..</directory>
       <outputDirectory>/</outputDirectory>

@@ -13,6 +13,8 @@ module org.consort.host {
     exports org.consort.host.kernel.modules;
     exports org.consort.host.base.runtime;
     exports org.consort.host.base.security;
+    exports org.consort.host.durable.storage to
+            org.consort.testkit;
 
     uses org.consort.spi.model.ModelFactory;
     uses org.consort.spi.protocol.ProtocolFactory;

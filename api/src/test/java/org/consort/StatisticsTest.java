@@ -26,7 +26,8 @@ class StatisticsTest {
         assertEquals(7, statistics.number("entries"));
         assertTrue(statistics.flag("suspected", false));
         assertEquals(List.of("a", "b"), statistics.list("voters"));
-        assertEquals(List.of(3L, 0L, 1L), statistics.histogram("pause").orElseThrow().counts());
+        assertEquals(
+                List.of(3L, 0L, 1L), statistics.histogram("pause").orElseThrow().counts());
     }
 
     @Test
@@ -38,7 +39,17 @@ class StatisticsTest {
     @Test
     void all_values_can_be_formatted() {
         assertEquals(
-                Map.of("entries", "7", "suspected", "true", "role", "42", "voters", "a,b", "pause", "<1ms:3 <5ms:0 more:1"),
+                Map.of(
+                        "entries",
+                        "7",
+                        "suspected",
+                        "true",
+                        "role",
+                        "42",
+                        "voters",
+                        "a,b",
+                        "pause",
+                        "<1ms:3 <5ms:0 more:1"),
                 statistics.toMap());
     }
 

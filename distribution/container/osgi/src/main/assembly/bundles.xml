@@ -14,6 +14,7 @@
       </includes>
       <excludes>
         <exclude>org.consort:consort-embedded</exclude>
+        <exclude>org.consort:consort-ratis</exclude>
         <exclude>org.consort:consort-http</exclude>
         <exclude>org.consort:consort-console</exclude>
         <exclude>org.consort:consort-metrics</exclude>
@@ -47,6 +48,14 @@
         <include>com.google.code.findbugs:jsr305</include>
         <include>commons-fileupload:commons-fileupload</include>
         <include>commons-io:commons-io</include>
+      </includes>
+    </dependencySet>
+    <!-- Installed only on request. -->
+    <dependencySet>
+      <outputDirectory>examples</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>org.consort:consort-ratis</include>
       </includes>
     </dependencySet>
     <!-- Apache's download has a shell, and a second one would kill it. -->

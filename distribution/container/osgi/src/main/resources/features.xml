@@ -23,6 +23,7 @@
     <bundle>mvn:org.consort/consort-control/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-database/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-equilibrium/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-features-api/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-features/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-memory/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-services/${project.version}</bundle>
@@ -48,6 +49,8 @@
     <bundle>mvn:org.consort/consort-monitoring/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-commands/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-shell/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-features-commands/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-standby/${project.version}</bundle>
   </feature>
 
   <feature name="consort-etcd" version="${project.version}" description="The server for etcd clients">

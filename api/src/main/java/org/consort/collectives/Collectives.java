@@ -1,10 +1,10 @@
 package org.consort.collectives;
 
-import org.consort.spi.model.Cancellable;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.NotExecutedException;
 import org.consort.RejectedException;
+import org.consort.spi.model.Cancellable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

@@ -1,12 +1,11 @@
 package org.consort.control;
 
-import org.consort.Statistics;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.NotExecutedException;
 import org.consort.OutcomeUnknownException;
 import org.consort.Provisional;
 import org.consort.Registration;
+import org.consort.Statistics;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

@@ -1,7 +1,5 @@
 package org.consort.database;
 
-import org.consort.spi.model.Cancellable;
-import org.consort.Statistics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +10,8 @@ import org.consort.NotExecutedException;
 import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.RejectedException;
+import org.consort.Statistics;
+import org.consort.spi.model.Cancellable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

@@ -1,8 +1,8 @@
 package org.consort.database;
 
-import org.consort.spi.model.Cancellable;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Provisional;
+import org.consort.spi.model.Cancellable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

@@ -1,6 +1,5 @@
 package org.consort.equilibrium;
 
-import org.consort.Statistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +8,7 @@ import org.consort.NotExecutedException;
 import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.RejectedException;
+import org.consort.Statistics;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Helpers that Consort's own modules share. They are not part of the API or the SPI, and may change in any release. *
+ * Helpers that Consort's own modules share. They are not part of the API or the SPI, and may change in any release.
  *
  * <p>The export is qualified: only a bundle that imports it with the attribute {@code consort=internal} is wired to it.
  */

@@ -1,7 +1,5 @@
 package org.consort.memory;
 
-import org.consort.spi.model.Cancellable;
-import org.consort.Statistics;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.ConsortException;
@@ -10,6 +8,8 @@ import org.consort.Provisional;
 import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.RejectedException;
+import org.consort.Statistics;
+import org.consort.spi.model.Cancellable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

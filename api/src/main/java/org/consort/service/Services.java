@@ -1,6 +1,5 @@
 package org.consort.service;
 
-import org.consort.Statistics;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Map;
@@ -10,6 +9,7 @@ import org.consort.NotExecutedException;
 import org.consort.OutcomeUnknownException;
 import org.consort.Provisional;
 import org.consort.Registration;
+import org.consort.Statistics;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.ServiceInvoker;

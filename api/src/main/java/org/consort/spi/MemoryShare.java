@@ -4,7 +4,8 @@ import org.consort.Provisional;
 
 /**
  * The parts into which a node divides its heap. All groups of the node share each part, and together the parts are
- * smaller than the heap. See {@code docs/operations/memory-budget.md}.
+ * smaller than the heap: they leave room for the servers that clients connect to. See
+ * {@code docs/operations/memory-budget.md}.
  */
 @Provisional
 public enum MemoryShare {
@@ -27,15 +28,7 @@ public enum MemoryShare {
     /** The part of a snapshot that is on its way to a joiner. */
     TRANSFER_WINDOW(1),
     /** The entries that a joiner gets after its snapshot. */
-    TRANSFER_TAIL(1),
-    /** Requests of etcd clients that are in progress. */
-    ETCD_REQUESTS(2),
-    /** The rows of large responses that etcd clients have not read yet. */
-    ETCD_RESPONSE(4),
-    /** The bodies of HTTP requests. */
-    HTTP_REQUESTS(2),
-    /** The bodies of HTTP responses. */
-    HTTP_RESPONSES(4);
+    TRANSFER_TAIL(1);
 
     /** The heap that simulations and offline tools assume, so that their results are the same on every machine. */
     public static final long NOMINAL_HEAP_BYTES = 8L << 30;

@@ -1,5 +1,6 @@
 module org.consort.features {
     requires org.consort.api;
+    requires org.consort.feature;
     requires org.consort.models;
     requires static org.jspecify;
 

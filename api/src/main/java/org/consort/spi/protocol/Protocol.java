@@ -1,12 +1,11 @@
 package org.consort.spi.protocol;
 
-import org.consort.Statistics;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Provisional;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;

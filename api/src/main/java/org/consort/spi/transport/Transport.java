@@ -1,7 +1,6 @@
 package org.consort.spi.transport;
 
 import org.consort.Statistics;
-import java.util.Map;
 
 /**
  * An open transport on this node, such as TCP or Aeron. All groups of the node share its port, and each handshake names

@@ -1,6 +1,5 @@
 package org.consort.demo;
 
-import org.consort.Statistics;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Registration;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.control.Change;
 import org.consort.control.Control;

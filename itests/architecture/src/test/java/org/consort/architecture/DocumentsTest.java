@@ -45,6 +45,9 @@ class DocumentsTest {
                 }
                 Path file = target.isEmpty() ? document : document.resolveSibling(target);
                 String anchor = link.group(2);
+                if (Repository.isInDeletedAddons(file)) {
+                    continue;
+                }
                 if (!Files.exists(file) || (anchor != null && !anchors(file).contains(anchor))) {
                     broken.add(Repository.name(document) + " → " + link.group());
                 }
@@ -147,6 +150,9 @@ class DocumentsTest {
             found += example.group().contains("```java") ? 1 : 0;
             assertTrue(example.group(2).lines().count() <= 60, "the example is too long: " + example.group(1));
             Path source = Repository.root().resolve(example.group(1));
+            if (Repository.isInDeletedAddons(source)) {
+                continue;
+            }
             if (!Files.exists(source) || !flat(Repository.text(source)).contains(flat(example.group(2)))) {
                 strange.add(example.group(1) + " has no such lines: " + example.group(2));
             }

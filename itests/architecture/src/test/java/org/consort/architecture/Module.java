@@ -32,6 +32,8 @@ record Module(String path, Path folder) {
     /** A client of the API, not a model: it has threads and clocks, and applications compile against it (ADR 50). */
     static final String OBJECTS = "abstractions/objects";
 
+    static final String ADDONS = "distribution/addons";
+
     static final String TESTKIT = "itests/testkit";
     static final String COMMANDS = "distribution/management/commands";
 
@@ -74,10 +76,16 @@ record Module(String path, Path folder) {
         if (equals(other) || other.path.equals(API) || takesAlong(other)) {
             return true;
         }
+        if (other.path.matches(ADDONS + "/[^/]+/api")) {
+            return folder.getParent().equals(other.folder.getParent()) || path.startsWith("itests/");
+        }
         if (path.matches(INTEGRATIONS)) {
             return other.path.equals(OBJECTS) || other.path.equals(MONITORING) || other.path.matches(INTEGRATIONS);
         }
         if ((other.path.equals(COMMANDS) || other.path.equals(MONITORING)) && path.startsWith("distribution/")) {
+            return true;
+        }
+        if (other.path.equals(LAUNCHER) && path.startsWith(ADDONS)) {
             return true;
         }
         if (path.equals(TESTKIT) || path.equals(NODE) || path.equals(LAUNCHER)) {

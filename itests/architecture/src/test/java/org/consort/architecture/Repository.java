@@ -39,6 +39,15 @@ final class Repository {
         return modules().stream().filter(wanted).toList();
     }
 
+    static boolean hasAddons() {
+        return Files.exists(root().resolve(Module.ADDONS + "/pom.xml"));
+    }
+
+    /** The core is also built and checked without the add-ons, although documents still refer to their files. */
+    static boolean isInDeletedAddons(Path file) {
+        return !hasAddons() && file.normalize().startsWith(root().resolve(Module.ADDONS));
+    }
+
     static String text(Path file) {
         try {
             return Files.readString(file, StandardCharsets.UTF_8);
@@ -57,6 +66,9 @@ final class Repository {
         Matcher matcher = MODULE.matcher(text(folder.resolve("pom.xml")));
         while (matcher.find()) {
             String path = prefix + matcher.group(1);
+            if (isInDeletedAddons(root().resolve(path))) {
+                continue;
+            }
             into.add(new Module(path, root().resolve(path)));
             collect(root().resolve(path), path + "/", into);
         }

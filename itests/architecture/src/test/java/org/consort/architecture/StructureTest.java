@@ -93,7 +93,7 @@ class StructureTest {
                 "ClientDatabase",
                 ".database.Database.",
                 "ClientDatabase",
-                ".NodeServices.scheduler(",
+                ".scheduler.Scheduler.submit(",
                 "ClientScheduler",
                 ".FeatureReader.read(",
                 "ClientDeployer",
@@ -108,12 +108,16 @@ class StructureTest {
                 ".GroupAdmin.changeVoters(",
                 "ApiRequest");
         Set<String> users = new TreeSet<>();
-        for (JavaClass type :
-                Repository.modules(module -> module.path().matches("distribution/management/(commands|http)")).stream()
-                        .flatMap(module -> all.get(module).stream())
-                        // It has no route, and no client.
-                        .filter(type -> !type.getName().startsWith("org.consort.commands.StandbyHandOver"))
-                        .toList()) {
+        for (JavaClass type : Repository.modules(
+                        module -> module.path()
+                                .matches(
+                                        "distribution/management/(commands|http)|distribution/addons/(standby|features/commands|scheduler/service)"))
+                .stream()
+                .flatMap(module -> all.get(module).stream())
+                .filter(type -> type.getPackageName().matches(".*\\.(commands|http|standby)"))
+                // The hand-over has no route. The extension serves only a list and gauges, which all may read.
+                .filter(type -> !type.getName().matches(".*\\.Standby(HandOver|Extension).*"))
+                .toList()) {
             type.getAccessesFromSelf()
                     .forEach(access -> guards.forEach((resource, guard) -> {
                         if (access.getTarget().getFullName().contains(resource)) {
@@ -123,7 +127,8 @@ class StructureTest {
                     }));
         }
 
-        assertEquals(Set.copyOf(guards.values()), users);
+        assertEquals(
+                Repository.hasAddons() ? Set.copyOf(guards.values()) : Set.of("ApiRequest", "ClientDatabase"), users);
     }
 
     /** Decisions use {@code Group.status()}, or another typed method of {@code Group}. */
@@ -175,7 +180,7 @@ class StructureTest {
     void implementations_import_of_ours_only_the_api_and_the_shared_libraries() {
         Set<String> exported = new TreeSet<>();
         Set<String> imported = new TreeSet<>();
-        for (Module api : Repository.modules(module -> module.path().equals(Module.API) || module.isSharedBundle())) {
+        for (Module api : Repository.modules(module -> module.path().matches("(.*/)?api") || module.isSharedBundle())) {
             exported.addAll(packages(api, "Export-Package"));
         }
         for (Module module : Repository.modules(Module::isImplementation)) {

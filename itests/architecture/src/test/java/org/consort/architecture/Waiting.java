@@ -19,11 +19,13 @@ final class Waiting {
     static boolean appliesTo(Module module) {
         return module.path()
                 .matches(
-                        "api|(protocols|transports|abstractions)/.*|distribution/.*/(deployer|scheduler)|itests/junit");
+                        "api|(protocols|transports|abstractions)/.*|distribution/addons/.*/(api|model|deployer|service)|distribution/examples/.*|itests/junit");
     }
 
     static List<String> violations(JavaClasses classes) {
+        // Handlers of requests run on the threads of the server.
         return classes.stream()
+                .filter(type -> !type.getPackageName().endsWith(".commands"))
                 .filter(type -> !WAITERS.contains(type.getName()))
                 .flatMap(type -> type.getAccessesFromSelf().stream())
                 .filter(access -> METHODS.contains(access.getName())

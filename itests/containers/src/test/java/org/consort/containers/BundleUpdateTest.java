@@ -42,7 +42,10 @@ class BundleUpdateTest {
     @Tag("soak")
     void an_engine_with_its_own_threads_is_replaced_10_times_under_load() throws Exception {
         // With a small log, the later members get snapshots, which start Ratis's static timers.
-        replaces("consort-ratis", TIMES / 2, home -> home.addToGroup("protocol = ratis", "ratis.log.bytes = 262144"));
+        replaces("consort-ratis", TIMES / 2, home -> {
+            home.deploy(Jars.ratis());
+            home.addToGroup("protocol = ratis", "ratis.log.bytes = 262144");
+        });
     }
 
     @Test
@@ -87,7 +90,7 @@ class BundleUpdateTest {
     }
 
     private static void replace(ContainerGroup group, String name) throws Exception {
-        group.update(1, name, Jars.of(name));
+        group.update(1, name, name.equals("consort-ratis") ? Jars.ratis() : Jars.of(name));
         group.awaitProgress(1);
     }
 }

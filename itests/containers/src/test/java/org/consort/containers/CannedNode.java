@@ -9,12 +9,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
+import org.consort.commands.Extension;
+import org.consort.commands.LocalEndpoint;
+import org.consort.commands.NodeServices;
 
 /**
  * Serves the console of the distribution with the state of a group that a test describes, for states and sizes that
@@ -29,6 +35,7 @@ final class CannedNode implements AutoCloseable {
     private final JarFile console = new JarFile(Jars.of("consort-console").toFile());
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private volatile ObjectNode pulse = JSON.createObjectNode();
+    private final NodeServices node = new NodeServices();
     private volatile int refusalStatus;
     private volatile String refusal = "";
 
@@ -51,6 +58,10 @@ final class CannedNode implements AutoCloseable {
                 exchange -> answer(exchange, refusalStatus, JSON.writeValueAsString(Map.of("detail", refusal))));
         server.createContext(
                 "/v1/groups/main/inventory", exchange -> answer(exchange, 200, "{\"total\": 0, \"items\": []}"));
+        ServiceLoader.load(Extension.class).forEach(node::addExtension);
+        String extensions = JSON.writeValueAsString(new LocalEndpoint(node, () -> false).get("/v1/extensions"));
+        openApi.check(new Curl("GET", address() + "v1/extensions", ""), 200, extensions);
+        server.createContext("/v1/extensions", exchange -> answer(exchange, 200, extensions));
         server.start();
     }
 
@@ -114,14 +125,15 @@ final class CannedNode implements AutoCloseable {
     private void page(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
         String name = path.equals("/") ? "index.html" : path.replaceFirst(".*/", "");
+        Optional<URL> script = node.extensions().consoleScript(name.replaceAll("^extension-|\\.js$", ""));
         ZipEntry file = console.getEntry("org/consort/console/page/" + name);
-        if (file == null) {
+        if (file == null && script.isEmpty()) {
             answer(exchange, 404, "{}");
             return;
         }
         String type = Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml")
                 .get(name.replaceFirst(".*\\.", ""));
-        try (InputStream in = console.getInputStream(file)) {
+        try (InputStream in = file == null ? script.get().openStream() : console.getInputStream(file)) {
             send(exchange, 200, type, new String(in.readAllBytes(), StandardCharsets.UTF_8));
         }
     }

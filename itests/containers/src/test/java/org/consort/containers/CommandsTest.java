@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
 import org.consort.commands.Command;
-import org.consort.commands.CommandCatalogue;
+import org.consort.commands.Extension;
+import org.consort.commands.NodeServices;
 import org.consort.launcher.cli.Main;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs every command in the shell, on the command line, and over HTTP. The client runs in this JVM, to save 250 starts.
  */
 @Tag("full")
+@NeedsAddons
 class CommandsTest {
 
     /**
@@ -161,12 +164,14 @@ class CommandsTest {
     }
 
     private static void runScript(Path folder, List<String> entrances) throws Exception {
-        List<Command> uncovered = new ArrayList<>(CommandCatalogue.ALL);
+        NodeServices node = new NodeServices();
+        ServiceLoader.load(Extension.class).forEach(node::addExtension);
+        List<Command> uncovered = new ArrayList<>(node.extensions().commands().all());
         String[] locks = {"", "", ""};
         List<String> failures = new ArrayList<>();
         for (String step : SCRIPT.lines().toList()) {
             String[] parts = step.substring(2).split(" -> ");
-            Command command = CommandCatalogue.ALL.stream()
+            Command command = node.extensions().commands().all().stream()
                     .filter(each -> parts[0].startsWith(each.name())
                             && (step.contains("--force") || !each.usage().contains(" --force")))
                     .reduce((first, last) -> last)
@@ -181,7 +186,10 @@ class CommandsTest {
                                 .replace("DIR", folder.toString()));
                 String result = run(line);
                 String expected = step.charAt(0) + " .*" + parts[1] + ".*";
-                if (i == 2 && command != null && command.isLocalOnly() && !result.contains("with --force")) {
+                if (i == 2
+                        && command != null
+                        && command.route(node.extensions().routes()).isLocalOnly()
+                        && !result.contains("with --force")) {
                     expected = "1 .*not available over HTTP.*";
                 } else {
                     outputs.add(result.replaceAll("[0-9][0-9:.]*Z|[0-9a-f]*[0-9][0-9a-f]*", "#"));

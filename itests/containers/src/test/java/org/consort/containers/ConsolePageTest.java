@@ -95,6 +95,7 @@ class ConsolePageTest {
     }
 
     @Test
+    @NeedsAddons
     void a_job_shows_its_attempt_its_last_checkpoint_and_missing_copies() throws Exception {
         node.showJobs("""
                 {"count": 1, "jobs": [{"id": "melt", "state": "RUNNING", "why": "resumed from restart.400", "command": ["./run.sh"], "place": 2,
@@ -117,6 +118,7 @@ class ConsolePageTest {
     }
 
     @Test
+    @NeedsAddons
     void services_and_features_show_their_members_and_their_problems_as_text() throws Exception {
         node.showList("services", """
                 {"name": "com.example.tickets.Tickets", "replication": "hot-standby", "replicas": ["a", "b"], "inactive": ["c"], "calls": 4711, "detail": ""}

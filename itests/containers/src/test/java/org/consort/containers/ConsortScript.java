@@ -14,6 +14,10 @@ final class ConsortScript {
 
     private ConsortScript() {}
 
+    static boolean hasAddons() {
+        return Files.exists(Path.of("../../distribution/addons/pom.xml"));
+    }
+
     static Path distribution() {
         Path folder = Path.of(System.getProperty("consort.distribution", "")).normalize();
         if (!Files.isExecutable(folder.resolve("bin/consort"))) {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands in the documentation. */
 @Tag("full")
+@NeedsAddons
 class DocumentedSessionTest {
 
     @TempDir

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The stack of a group behind the etcd front end, with and without a configured protocol. */
 @Tag("full")
+@NeedsAddons
 class EtcdDefaultStackTest extends ContainerFixture {
 
     private static final String WARNING = "guarantees less than etcd clients expect";

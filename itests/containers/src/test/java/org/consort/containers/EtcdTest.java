@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * session.
  */
 @Tag("full")
+@NeedsAddons
 class EtcdTest {
 
     private static final Path SESSION = Path.of("../etcd/etcdctl-session").toAbsolutePath();

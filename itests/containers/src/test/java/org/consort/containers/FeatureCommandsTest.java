@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * without features.
  */
 @Tag("full")
+@NeedsAddons
 class FeatureCommandsTest {
 
     private static final Path DOCS = Path.of("../../docs");

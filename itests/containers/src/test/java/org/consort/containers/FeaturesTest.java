@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * nothing else, and leaves it so for the next test. After a failure, the next test makes a new group.
  */
 @Tag("full")
+@NeedsAddons
 class FeaturesTest {
 
     private static final int MORE_CALLS = 50;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The Apache Felix Web Console of a real container, in a real browser. */
 @Tag("full")
+@NeedsAddons
 class FelixWebConsoleTest extends ContainerFixture {
 
     private static final String GROUP = "etc/org.consort.group-" + TestHome.GROUP + ".cfg";

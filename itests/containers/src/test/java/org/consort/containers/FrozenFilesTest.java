@@ -61,6 +61,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Reads the log and the backup that each release wrote. Never change these files: if this test fails, so would a user's
  * upgrade. Both have the same data twice, once in the snapshot and once in the entries after it.
  */
+@NeedsAddons
 class FrozenFilesTest {
 
     private static final Path RELEASES = Path.of("src/test/resources/formats");

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * point.
  */
 @Tag("outside")
+@NeedsAddons
 class FullDiskDeploymentTest {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

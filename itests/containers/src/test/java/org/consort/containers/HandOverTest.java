@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The planned stop of a real container with a job. */
 @Tag("full")
+@NeedsAddons
 class HandOverTest {
 
     private static Program.Result job(TestHome home, String subcommand, String... words) throws Exception {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Containers of which nothing is used but HTTP. */
 @Tag("full")
+@NeedsAddons
 class HttpTest extends ContainerFixture {
 
     private static final Path DOCS = Path.of("../../docs");

@@ -31,10 +31,15 @@ final class Jars {
     /** The distribution's jar of a bundle, by the beginning of its file's name. */
     static Path of(String bundle) throws IOException {
         try (Stream<Path> jars = Files.walk(ConsortScript.distribution().resolve("bundles"))) {
-            return jars.filter(jar -> jar.getFileName().toString().startsWith(bundle + "-"))
+            return jars.filter(jar -> jar.getFileName().toString().matches(bundle + "-\\d.*"))
                     .findFirst()
                     .orElseThrow();
         }
+    }
+
+    /** Apache Ratis, which a container runs only on request. */
+    static Path ratis() {
+        return ConsortScript.distribution().resolve("examples/consort-ratis.jar");
     }
 
     /** The bundle that puts load on its container's group. */

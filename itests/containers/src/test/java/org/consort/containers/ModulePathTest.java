@@ -32,7 +32,7 @@ class ModulePathTest {
             return files.filter(
                             file -> file.toString()
                                     .matches(
-                                            ".*/(bundles/[34]/consort-(?!deployer|node|ratis)|lib/(netty|slf4j|aeron|agrona))[^/]*jar"))
+                                            ".*/(bundles/[34]/consort-(?!deployer|node)|lib/(netty|slf4j|aeron|agrona))[^/]*jar"))
                     .toList();
         }
     }
@@ -40,11 +40,14 @@ class ModulePathTest {
     /** Adds the etcd server with the libraries in its bundle, and the libraries for tests. */
     private static List<Path> allJars(Path folder) throws IOException {
         List<Path> all = new ArrayList<>(jars());
-        all.add(Jars.of("consort-etcd"));
-        try (var bundle = FileSystems.newFileSystem(Jars.of("consort-etcd"));
-                Stream<Path> libraries = Files.list(bundle.getPath("lib"))) {
-            for (Path library : libraries.toList()) {
-                all.add(Files.copy(library, folder.resolve(library.getFileName().toString())));
+        if (ConsortScript.hasAddons()) {
+            all.add(Jars.of("consort-etcd"));
+            try (var bundle = FileSystems.newFileSystem(Jars.of("consort-etcd"));
+                    Stream<Path> libraries = Files.list(bundle.getPath("lib"))) {
+                for (Path library : libraries.toList()) {
+                    all.add(Files.copy(
+                            library, folder.resolve(library.getFileName().toString())));
+                }
             }
         }
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
@@ -74,12 +77,10 @@ class ModulePathTest {
                 .resolveAndBind(
                         ModuleFinder.of(jars.toArray(Path[]::new)),
                         ModuleFinder.ofSystem(),
-                        Set.of(
-                                "org.consort.objects",
-                                "org.consort.monitoring",
-                                "org.consort.etcd",
-                                "org.consort.junit",
-                                "org.consort.testkit"));
+                        ModuleFinder.of(jars.toArray(Path[]::new)).findAll().stream()
+                                .map(module -> module.descriptor().name())
+                                .filter(name -> name.startsWith("org.consort"))
+                                .toList());
         List<ResolvedModule> ours = all.modules().stream()
                 .filter(each -> each.name().startsWith("org.consort"))
                 .toList();
@@ -111,6 +112,7 @@ class ModulePathTest {
 
     @Test
     @Tag("full")
+    @NeedsAddons
     void an_application_runs_without_flags(@TempDir Path folder) throws Exception {
         Path descriptor = Files.writeString(
                 folder.resolve("module-info.java"),

@@ -73,7 +73,7 @@ class OwnProtocolTest {
                     .run("shell", "stack set sequencer")
                     .expect(1)
                     .prints("nothing was changed")
-                    .prints("c can't: it has no protocol 'sequencer', only [quorum, ratis, ring]");
+                    .prints("c can't: it has no protocol 'sequencer', only [quorum, ring]");
             load.awaitMore(500);
 
             install(homes.get(2));
@@ -134,9 +134,7 @@ class OwnProtocolTest {
 
     /** Drops the bundle into {@code deploy/} and waits until the container offers it. */
     private void install(TestHome home) throws Exception {
-        Path deploy = Files.createDirectories(home.folder().resolve("deploy"));
-        Path copy = Files.copy(build.jar(), deploy.resolve("order.jar.new"));
-        Files.move(copy, deploy.resolve("order.jar"), StandardCopyOption.ATOMIC_MOVE);
+        home.deploy(build.jar());
         Await.until(
                 home.name() + " offers the protocol",
                 () -> home.run("shell", "stack list").output().contains("sequencer"),

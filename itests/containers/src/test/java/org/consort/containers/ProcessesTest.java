@@ -117,6 +117,7 @@ class ProcessesTest extends ContainerFixture {
     }
 
     @Test
+    @NeedsAddons
     void status_reports_that_a_scheduler_runs_no_jobs_in_an_unprotected_group() throws Exception {
         TestHome home = make("a").get(0);
         home.run("start").expect(0);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the random choices, but not the timing.
  */
 @Tag("outside")
+@NeedsAddons
 class RandomDeploymentsTest {
 
     private static final int DEPLOYMENTS = Integer.getInteger("consort.deployments", 200);

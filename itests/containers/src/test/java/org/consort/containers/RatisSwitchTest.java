@@ -25,6 +25,7 @@ class RatisSwitchTest extends ContainerFixture {
         try (LineLoad load = new LineLoad(folder)) {
             for (TestHome home : homes) {
                 home.configure("org.consort.transport.aeron-main", "bind = 127.0.0.1", "port = 0");
+                home.deploy(Jars.ratis());
                 load.into(home);
                 home.run("start", "--wait", "120s").expect(0);
             }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A container as an image may run it: its user can't write to {@code etc}, and there is no locale. */
 @Tag("full")
+@NeedsAddons
 class RestrictedHomeTest {
 
     private static final int NOBODY = 65_534;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.consort.processes.Await;
@@ -19,7 +20,7 @@ class SmokeTest extends ContainerFixture {
         TestHome first = homes.get(0);
         TestHome last = homes.get(2);
         int httpPort = TestHome.freePort();
-        last.configure("org.consort.http", "port = " + httpPort, "webconsole = true");
+        last.configure("org.consort.http", "port = " + httpPort, "webconsole = " + ConsortScript.hasAddons());
         try (LineLoad load = new LineLoad(folder)) {
             for (TestHome home : homes) {
                 home.configure("org.consort.transport.aeron-main", "bind = 127.0.0.1", "port = 0");
@@ -71,10 +72,11 @@ class SmokeTest extends ContainerFixture {
         String token = Files.readString(home.folder().resolve("data/http-tokens"))
                 .replaceFirst(".*=", "")
                 .trim();
-        Map<String, String> pages = Map.of(
-                "/", "<title>Consort</title>",
-                "/metrics", "consort_group_epoch",
-                "/system/console/consort", "c (this node), a");
+        Map<String, String> pages =
+                new HashMap<>(Map.of("/", "<title>Consort</title>", "/metrics", "consort_group_epoch"));
+        if (ConsortScript.hasAddons()) {
+            pages.put("/system/console/consort", "c (this node), a");
+        }
         HttpClient client = HttpClient.newHttpClient();
         for (Map.Entry<String, String> page : pages.entrySet()) {
             Curl get = new Curl("GET", "http://127.0.0.1:" + port + page.getKey(), "", "any:" + token);

@@ -11,6 +11,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -48,8 +49,16 @@ class StockFrameworksTest {
                 .map(url -> url.group(1).replace("/jar/", "-").replace('/', '-') + ".jar")
                 .sorted()
                 .toList();
-        try (Stream<Path> jars = Files.list(OSGI.resolve("bundles"))) {
-            assertEquals(jars.map(jar -> jar.getFileName().toString()).sorted().toList(), listed);
+        try (Stream<Path> jars =
+                Stream.concat(Files.list(OSGI.resolve("bundles")), Files.list(OSGI.resolve("examples")))) {
+            List<String> built =
+                    jars.map(jar -> jar.getFileName().toString()).sorted().toList();
+            // The descriptor always lists the add-ons.
+            assertEquals(
+                    built,
+                    ConsortScript.hasAddons()
+                            ? listed
+                            : listed.stream().filter(built::contains).toList());
         }
     }
 
@@ -143,6 +152,31 @@ class StockFrameworksTest {
         node = start(".", step(GUIDE, framework + "-start"));
         assertTrue(node.type("consort:db get stock chairs").contains("twelve"), node::log);
         assertFalse(Files.exists(folder.resolve("null")));
+    }
+
+    /** {@code .ci/outside core} runs this without the add-ons. */
+    @Test
+    @Tag("full")
+    void three_nodes_in_felix_switch_their_stack() throws Exception {
+        List<Console> group = new ArrayList<>();
+        int seedPort = TestHome.freePort();
+        for (String name : List.of("a", "b", "c")) {
+            run("mkdir %s; cd %1$s; DATA=$PWD/data; SEEDS=127.0.0.1:%d\n".formatted(name, seedPort)
+                    + (group.isEmpty() ? "TCP_PORT=" + seedPort + "\n" : "")
+                    + BARE_FELIX + step(GUIDE, "felix-install") + "cd load\n" + step(GUIDE, "configure")
+                    + "echo 'name = " + name + "' >org.consort.node.cfg");
+            group.add(start(name, step(GUIDE, "felix-start")));
+        }
+        group.get(0).type("consort:db create stock");
+        group.get(0).type("consort:db put stock chairs twelve");
+
+        group.get(1).type("consort:stack set main quorum --transport aeron");
+
+        for (Console node : group) {
+            assertTrue(node.type("consort:db get stock chairs").contains("twelve"), node::log);
+            assertTrue(node.type("consort:stack show").matches("(?s).*quorum +aeron.*"), node::log);
+            assertTrue(node.type("consort:status --json").contains("[\"a\",\"b\",\"c\"]"), node::log);
+        }
     }
 
     private void assertHoldsEndWithTheirBundle(Console node) throws Exception {

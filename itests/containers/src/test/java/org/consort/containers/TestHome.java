@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -98,6 +99,13 @@ record TestHome(Path folder, String name, String address) {
                 new ArrayList<>(Files.readAllLines(folder.resolve("etc/org.consort.group-" + GROUP + ".cfg")));
         all.addAll(List.of(lines));
         configure("org.consort.group-" + GROUP, all.toArray(String[]::new));
+    }
+
+    /** Copies a bundle into {@code deploy/}. */
+    void deploy(Path jar) throws IOException {
+        Path deploy = Files.createDirectories(folder.resolve("deploy"));
+        Path copy = Files.copy(jar, deploy.resolve(jar.getFileName() + ".new"));
+        Files.move(copy, deploy.resolve(jar.getFileName()), StandardCopyOption.ATOMIC_MOVE);
     }
 
     int port() {

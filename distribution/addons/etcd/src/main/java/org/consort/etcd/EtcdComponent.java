@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.consort.Group;
+import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.spi.Settings;
 import org.osgi.framework.BundleContext;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
 @Component(
         service = {},
         immediate = true,
+        property = ComponentStatus.SINGLE_CONFIGURATION,
         configurationPid = EtcdSettings.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = EtcdConfiguration.class)

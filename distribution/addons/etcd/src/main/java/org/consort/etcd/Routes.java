@@ -38,7 +38,6 @@ import org.consort.etcd.proto.UserAddRequest;
 import org.consort.etcd.proto.UserGrantRoleRequest;
 import org.consort.etcd.proto.UserRevokeRoleRequest;
 import org.consort.etcd.proto.WatchRequest;
-import org.consort.spi.MemoryShare;
 
 /**
  * The methods of the API, and what all calls have in common: limits, timeouts, and the require-leader option. Event
@@ -74,9 +73,7 @@ final class Routes {
     Routes(Store store, EtcdSettings settings, ClusterService cluster, Threads threads) {
         this.store = store;
         this.metrics = new MetricsPage(store, settings.tls());
-        long bytes = Math.min(
-                settings.limits().bufferBytes(),
-                MemoryShare.ETCD_REQUESTS.of(Runtime.getRuntime().maxMemory()));
+        long bytes = Math.min(settings.limits().bufferBytes(), shareOfHeap(2));
         this.limit = new CallLimit("the clients", MAX_CALLS, bytes, client -> EtcdError.TOO_MANY_REQUESTS);
         this.anonymousLimit = new CallLimit(
                 "clients without permissions",
@@ -84,9 +81,7 @@ final class Routes {
                 bytes / ANONYMOUS_FRACTION,
                 this::refusal);
         // The chunks of responses count as buffers too.
-        this.responses = new ResponseBudget(Math.min(
-                settings.limits().bufferBytes() / 3 * 2,
-                MemoryShare.ETCD_RESPONSE.of(Runtime.getRuntime().maxMemory())));
+        this.responses = new ResponseBudget(Math.min(settings.limits().bufferBytes() / 3 * 2, shareOfHeap(4)));
         addKv(new KvService(store, settings.limits().operations(), threads.readers(), responses));
         AtomicInteger watches = new AtomicInteger();
         add(
@@ -101,6 +96,11 @@ final class Routes {
         AuthService auth = new AuthService(store, threads.hasher());
         addAuth(auth);
         addRoles(auth);
+    }
+
+    /** See {@code docs/operations/memory-budget.md}. */
+    private static long shareOfHeap(int sixtyFourths) {
+        return Runtime.getRuntime().maxMemory() / 64 * sixtyFourths;
     }
 
     MetricsPage metrics() {

@@ -16,7 +16,7 @@ import org.consort.commands.Endpoint;
 import org.consort.standby.ServiceLease.State;
 
 /** Competes for the lease on a service, and runs the daemon while it holds the lease. */
-public final class Candidate {
+final class Candidate {
 
     private static final long PERIOD_MILLIS = 500;
     private static final long HANDOVER_PERIOD_MILLIS = 50;
@@ -62,7 +62,7 @@ public final class Candidate {
      * @throws IllegalArgumentException if the arguments are invalid
      * @throws IOException if this machine can't run the service, or the node does not answer at the start
      */
-    public static void run(Endpoint node, CommandLine line) throws IOException, InterruptedException {
+    static void run(Endpoint node, CommandLine line) throws IOException, InterruptedException {
         Candidate candidate = new Candidate(node, line);
         for (String signal : List.of("HUP", "USR1")) {
             Signals.handle(signal, () -> candidate.forward(signal));

@@ -111,7 +111,6 @@ final class StandbyTable {
                         method,
                         "/v1/groups" + path,
                         body.isEmpty() ? Optional.empty() : Optional.of(Json.write(body)),
-                        Optional.empty(),
                         Optional.of(TIMEOUT)),
                 text::append);
         if (status == Problem.UNAUTHORIZED || status == Problem.FORBIDDEN) {

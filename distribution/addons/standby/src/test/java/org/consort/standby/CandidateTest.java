@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.consort.commands.Endpoint;
-import org.consort.commands.StandbyHandOver;
 import org.consort.internal.Daemons;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.junit.ConsortExtension;

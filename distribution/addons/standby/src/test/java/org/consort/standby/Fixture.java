@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.consort.Group;
+import org.consort.commands.CommandCatalogue;
 import org.consort.commands.CommandLine;
 import org.consort.commands.CommandRunner;
 import org.consort.commands.Endpoint;
@@ -26,6 +27,7 @@ final class Fixture {
 
     static Endpoint endpoint(Group group) {
         NodeServices services = new NodeServices();
+        services.addExtension(new StandbyExtension());
         services.addGroup(new OpenGroup(group));
         return new LocalEndpoint(services, () -> false);
     }
@@ -33,7 +35,7 @@ final class Fixture {
     /** Runs a command, and returns its output with single spaces. */
     static String run(Endpoint node, String command) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new CommandRunner(List.of(command.split(" ")), "")
+        new CommandRunner(CommandCatalogue.onClassPath(), List.of(command.split(" ")), "")
                 .run(node, Path.of(""), new PrintStream(out, true, StandardCharsets.UTF_8));
         return out.toString(StandardCharsets.UTF_8).replaceAll("\\s+", " ").strip();
     }

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first phase of a planned stop, in which jobs and standby services move to other nodes. All bundles still run.
+ * The first phase of a planned stop, in which bundles move their work to other nodes. All bundles still run.
  *
  * <p>A bundle takes part with a service {@code Function<Duration, Optional<String>>} that has the property
  * {@code consort.handover=true}. It is called again and again with the time limit of the whole phase, does not block,

@@ -12,16 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.VersionLevel;
 import org.consort.View;
+import org.consort.commands.Extension;
 import org.consort.commands.Json;
 import org.consort.commands.TextTable;
-import org.consort.feature.Features;
 
 /** Whether this container is in all its configured groups, and the problems if it is not. */
 final class ContainerHealth {
@@ -42,15 +42,18 @@ final class ContainerHealth {
 
     private final Supplier<List<Group>> groups;
     private final Supplier<List<Problems.Problem>> problems;
-    private final BooleanSupplier deploys;
+    private final Function<Group, List<Extension.Fault>> checks;
     private List<Group> seen = List.of();
     private List<Problems.Problem> wrong = List.of();
     private boolean isGood;
     private boolean isLocal;
 
-    /** If the container {@code deploys} features, it is healthy only when it runs those of its groups. */
-    ContainerHealth(Supplier<List<Group>> groups, Supplier<List<Problems.Problem>> problems, BooleanSupplier deploys) {
-        this.deploys = deploys;
+    /** The {@code checks} are those of the extensions. */
+    ContainerHealth(
+            Supplier<List<Group>> groups,
+            Supplier<List<Problems.Problem>> problems,
+            Function<Group, List<Extension.Fault>> checks) {
+        this.checks = checks;
         this.groups = groups;
         this.problems = problems;
     }
@@ -193,32 +196,17 @@ final class ContainerHealth {
             found.add(new Problems.Problem(
                     "not in any group yet; groups are configured in etc/org.consort.group-NAME.cfg", false));
         }
-        // The state is read once. A group that becomes active later has not had its features checked.
+        // The state is read once. A group that becomes active later has not been checked by the extensions.
         List<Group> active = seen.stream()
                 .filter(group -> group.state() == Group.State.ACTIVE)
                 .toList();
-        // Never lasting: the node tries again, and a feature may need a while to start.
-        active.forEach(group -> featureProblem(group).ifPresent(text -> found.add(new Problems.Problem(text, false))));
+        // Never lasting, because an extension may need a while to start.
+        active.forEach(group ->
+                checks.apply(group).forEach(fault -> found.add(new Problems.Problem(fault.detail(), false))));
         wrong = List.copyOf(found);
         isGood = wrong.isEmpty()
                 && active.size() == seen.size()
                 && active.stream().allMatch(this::isHealthy);
-    }
-
-    private Optional<String> featureProblem(Group group) {
-        if (!deploys.getAsBoolean()
-                || group.status().versions().stream()
-                        .anyMatch(each -> each.module().equals("features") && each.level() == VersionLevel.NONE)) {
-            return Optional.empty();
-        }
-        try {
-            return group.get(Features.class)
-                    .whyNotReady()
-                    .map(why -> "features of group '" + group.name() + "': " + why);
-        } catch (IllegalArgumentException e) {
-            // The group does not have the model.
-            return Optional.empty();
-        }
     }
 
     private String waitingFor() {

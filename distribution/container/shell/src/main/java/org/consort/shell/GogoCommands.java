@@ -8,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Hashtable;
 import java.util.List;
@@ -16,11 +15,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.Registration;
 import org.consort.commands.Command;
 import org.consort.commands.CommandCatalogue;
 import org.consort.commands.CommandException;
@@ -37,8 +38,8 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * Registers the commands of the {@link CommandCatalogue} in the scope {@code consort}, with {@code backup},
- * {@code help} and {@code status}.
+ * Registers the node's current {@link CommandCatalogue} in the scope {@code consort}, with {@code backup}, {@code help}
+ * and {@code status}.
  */
 @Component(service = GogoCommands.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class GogoCommands {
@@ -48,40 +49,65 @@ public final class GogoCommands {
 
     private final NodeServices node;
     private final Problems problems;
-    private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
+    private final BundleContext context;
+    private final Map<String, ServiceRegistration<?>> registrations = new ConcurrentHashMap<>();
+    private final Registration watch;
 
-    /** Registers {@code status} last, because the admin socket waits for it. */
+    /** Registers the commands, and follows the node's extensions. */
     @Activate
     public GogoCommands(BundleContext context, @Reference NodeServices node, @Reference Problems problems) {
+        this.context = context;
         this.node = node;
         this.problems = problems;
-        for (String verb : Stream.concat(CommandCatalogue.verbs().stream(), Stream.of("backup", "help", "status"))
-                .toList()) {
-            // A function gets the words as they were typed. For a method, Gogo would turn 007 into 7, and 1d into 1.0.
-            Function function = (session, arguments) -> {
-                execute(session, verb, arguments.stream().map(String::valueOf).toList());
-                return null;
-            };
-            registrations.add(context.registerService(
-                    Function.class,
-                    function,
-                    new Hashtable<>(Map.of("osgi.command.scope", "consort", "osgi.command.function", verb))));
+        this.watch = node.watchExtensions(this::update);
+    }
+
+    /** Registers {@code status} last, because the admin socket waits for it. */
+    private void update() {
+        List<String> verbs = Stream.concat(catalogue().verbs().stream(), Stream.of("backup", "help", "status"))
+                .toList();
+        for (String verb : List.copyOf(registrations.keySet())) {
+            if (!verbs.contains(verb)) {
+                registrations.remove(verb).unregister();
+            }
         }
+        for (String verb : verbs) {
+            if (!registrations.containsKey(verb)) {
+                registrations.put(verb, register(verb));
+            }
+        }
+    }
+
+    private ServiceRegistration<?> register(String verb) {
+        // A function gets the words as they were typed. For a method, Gogo would turn 007 into 7, and 1d into 1.0.
+        Function function = (session, arguments) -> {
+            execute(session, verb, arguments.stream().map(String::valueOf).toList());
+            return null;
+        };
+        return context.registerService(
+                Function.class,
+                function,
+                new Hashtable<>(Map.of("osgi.command.scope", "consort", "osgi.command.function", verb)));
+    }
+
+    private CommandCatalogue catalogue() {
+        return node.extensions().commands();
     }
 
     /** Unregisters the commands. */
     @Deactivate
     public void close() {
-        registrations.forEach(ServiceRegistration::unregister);
+        watch.close();
+        registrations.values().forEach(ServiceRegistration::unregister);
     }
 
     /** The words with which a line can begin, and the options of each command as {@code verb --option}. */
-    static Collection<String> completions() {
+    static Collection<String> completions(CommandCatalogue catalogue) {
         Collection<String> all = new TreeSet<>(List.of("exit", "help status"));
         CommandLine.options(STATUS).keySet().forEach(option -> all.add("status " + option));
-        for (String verb : CommandCatalogue.verbs()) {
+        for (String verb : catalogue.verbs()) {
             all.add("help " + verb);
-            for (Command command : CommandCatalogue.of(verb)) {
+            for (Command command : catalogue.of(verb)) {
                 all.add(command.name());
                 CommandLine.options(command.usage() + CommandCatalogue.OPTIONS)
                         .keySet()
@@ -93,7 +119,7 @@ public final class GogoCommands {
 
     private void execute(CommandSession session, String verb, List<String> words) throws InterruptedException {
         PrintStream out = session.getConsole();
-        if (CommandRunner.wantsHelp(verb, words, "")) {
+        if (CommandRunner.wantsHelp(catalogue(), verb, words, "")) {
             out.print(help(verb));
             return;
         }
@@ -102,24 +128,27 @@ public final class GogoCommands {
             case "status" -> status(new CommandLine(STATUS, words), out);
             case "backup" -> backup(words, session.currentDir(), out);
             default ->
-                new CommandRunner(Stream.concat(Stream.of(verb), words.stream()).toList(), "")
+                new CommandRunner(
+                                catalogue(),
+                                Stream.concat(Stream.of(verb), words.stream()).toList(),
+                                "")
                         .run(new LocalEndpoint(node, out::checkError), session.currentDir(), out);
         }
     }
 
-    private static String help(String verb) {
+    private String help(String verb) {
         if (verb.equals("help")) {
-            return CommandCatalogue.overview()
+            return catalogue().overview()
                     + "  backup\n  status\n\n'help COMMAND' explains a command. 'felix:help' lists those of the OSGi framework.\n";
         } else if (verb.equals("status")) {
             return STATUS + "\n    Show the health of this node, and any problems. --local ignores missing voters\n";
         } else if (verb.equals("backup")) {
             return BACKUP + "\n    Save the state of a running group in a new file on this node's machine\n";
-        } else if (CommandCatalogue.of(verb).isEmpty()) {
+        } else if (catalogue().of(verb).isEmpty()) {
             throw new IllegalArgumentException(
                     "'" + verb + "' is not a Consort command; for other commands, try: felix:help " + verb);
         }
-        return CommandCatalogue.help("", verb);
+        return catalogue().help("", verb);
     }
 
     private void status(CommandLine line, PrintStream out) throws InterruptedException {
@@ -127,7 +156,7 @@ public final class GogoCommands {
         ContainerHealth health = new ContainerHealth(
                         node::groups,
                         problems::found,
-                        () -> node.featureReader().isPresent())
+                        group -> node.extensions().check(group))
                 .local(line.has("--local"))
                 .await(line.startupWait(0), System::nanoTime, out);
         health.print(out, line.has("--json"), problems.notices());

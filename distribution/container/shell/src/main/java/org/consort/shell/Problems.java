@@ -3,6 +3,7 @@ package org.consort.shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -10,10 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.commands.AvailableModules;
+import org.consort.commands.NodeServices;
 import org.consort.internal.NameSuggestions;
 import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ComponentStatus.Report;
@@ -47,14 +50,15 @@ public final class Problems {
     private static final String CONDITION = "osgi.ds.satisfying.condition.target";
     private static final String NODE_COMPONENT = "org.consort.node.NodeComponent";
 
-    /** Factory PIDs, which may have several configurations. */
-    private static final Pattern MANY = Pattern.compile("org\\.consort\\.(group|scheduler|transport\\.\\w+)");
+    /** The core's factory PIDs, which may have several configurations. */
+    private static final Pattern MANY = Pattern.compile("org\\.consort\\.(group|transport\\.\\w+)");
 
     private final BundleContext context;
     private final ServiceComponentRuntime components;
     private final ConfigurationAdmin configurations;
 
     private final DeployFolder deploy;
+    private final NodeServices node;
 
     @Reference(policy = ReferencePolicy.DYNAMIC)
     private final List<ComponentStatus> statuses = new CopyOnWriteArrayList<>();
@@ -65,7 +69,9 @@ public final class Problems {
             BundleContext context,
             @Reference ServiceComponentRuntime components,
             @Reference ConfigurationAdmin configurations,
-            @Reference DeployFolder deploy) {
+            @Reference DeployFolder deploy,
+            @Reference NodeServices node) {
+        this.node = node;
         this.context = context;
         this.components = components;
         this.configurations = configurations;
@@ -94,7 +100,8 @@ public final class Problems {
         List<Problem> found = new ArrayList<>(new ForeignBundles(context).problems());
         Set<String> known = new TreeSet<>();
         Set<Object> delivered = new HashSet<>();
-        for (ComponentDescriptionDTO description : components.getComponentDescriptionDTOs()) {
+        Collection<ComponentDescriptionDTO> descriptions = components.getComponentDescriptionDTOs();
+        for (ComponentDescriptionDTO description : descriptions) {
             if (description.name.startsWith(OURS)
                     || Stream.of(description.serviceInterfaces).anyMatch(AvailableModules.SERVICES::contains)) {
                 if (!description.configurationPolicy.equals("ignore")) {
@@ -115,14 +122,17 @@ public final class Problems {
                         .forEach(each -> problem(each).ifPresent(found::add));
             }
         }
-        undelivered(delivered).forEach(found::add);
+        Set<String> factories = pids(descriptions, ComponentStatus.FACTORY_CONFIGURATION);
+        Set<String> singles = pids(descriptions, ComponentStatus.SINGLE_CONFIGURATION);
+        Predicate<String> isFactory = MANY.asMatchPredicate().or(factories::contains);
+        undelivered(delivered, isFactory, singles).forEach(found::add);
         // The node reports this too, but its services may be among those that this bundle can't see.
         StaleWiring.find(context).ifPresent(text -> found.add(new Problem(text, true)));
         missingNode().ifPresent(found::add);
         lateStart().ifPresent(found::add);
-        etcdStart().ifPresent(found::add);
         found.addAll(unreadFiles());
-        found.addAll(misnamed());
+        found.addAll(misnamed(isFactory, singles));
+        node.extensions().refusals().forEach(text -> found.add(new Problem(text, true)));
         deploy.problems().forEach(text -> found.add(new Problem(text, false)));
         unusedPids(known)
                 .forEach(pid -> found.add(new Problem(
@@ -133,6 +143,15 @@ public final class Problems {
                 .filter(report -> report.severity() != Severity.NOTICE)
                 .forEach(report -> found.add(new Problem(report.text(), report.severity() == Severity.ERROR)));
         return withoutConsequences(found);
+    }
+
+    /** The PIDs of the components that have this {@code NAME=VALUE} property. */
+    private static Set<String> pids(Collection<ComponentDescriptionDTO> descriptions, String property) {
+        String[] parts = property.split("=", 2);
+        return descriptions.stream()
+                .filter(description -> parts[1].equals(description.properties.get(parts[0])))
+                .flatMap(description -> Stream.of(description.configurationPid))
+                .collect(Collectors.toSet());
     }
 
     /** A running node outlives its configuration, so the operator would otherwise find out at the next start. */
@@ -172,18 +191,18 @@ public final class Problems {
      * Finds files with wrong names, which have no effect: a factory configuration needs a dash and a name, and a single
      * configuration must not have them.
      */
-    private List<Problem> misnamed() {
+    private List<Problem> misnamed(Predicate<String> isFactory, Set<String> singles) {
         List<Problem> found = new ArrayList<>();
         for (Configuration each : configurations("(service.pid=" + OURS + "*)")) {
             String factory = each.getFactoryPid();
-            if (factory == null && MANY.matcher(each.getPid()).matches()) {
+            if (factory == null && isFactory.test(each.getPid())) {
                 found.add(new Problem(
                         "etc/" + each.getPid() + ".cfg is ignored: its name must be " + each.getPid() + "-NAME.cfg",
                         true));
-            } else if (DeferredEtcdStart.PID.equals(factory)) {
+            } else if (singles.contains(factory)) {
                 found.add(new Problem(
                         "etc/" + each.getPid().replace('~', '-') + ".cfg must be named " + factory
-                                + ".cfg: a container has only one etcd front end",
+                                + ".cfg: a container has only one such configuration",
                         true));
             } else if (factory != null && factory.equals(NODE_PID)) {
                 found.add(new Problem(
@@ -209,9 +228,12 @@ public final class Problems {
     }
 
     /** Finds configurations whose components are yet to be activated, and so can't report anything. */
-    private Stream<Problem> undelivered(Set<Object> delivered) {
-        return configurations("(service.factoryPid=" + OURS + "*)").stream()
-                .filter(each -> MANY.matcher(each.getFactoryPid()).matches() && !delivered.contains(each.getPid()))
+    private Stream<Problem> undelivered(Set<Object> delivered, Predicate<String> isFactory, Set<String> singles) {
+        return configurations("(service.pid=" + OURS + "*)").stream()
+                .filter(each -> each.getFactoryPid() == null
+                        ? singles.contains(each.getPid())
+                        : isFactory.test(each.getFactoryPid()))
+                .filter(each -> !delivered.contains(each.getPid()))
                 .map(each -> new Problem(
                         each.getPid()
                                 + ": has not been applied yet: if this persists, see the log, check the disk, and look for a component that blocks Config Admin",
@@ -227,20 +249,6 @@ public final class Problems {
         FrameworkStartLevel level =
                 context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).adapt(FrameworkStartLevel.class);
         return goal != null && level.getStartLevel() < Integer.parseInt(goal);
-    }
-
-    /** If the front end has failed, its component has the reason. */
-    private Optional<Problem> etcdStart() {
-        if (configurations("(service.pid=" + DeferredEtcdStart.PID + ")").isEmpty()) {
-            return Optional.empty();
-        }
-        boolean isOpen = components.getComponentDescriptionDTOs().stream()
-                .filter(description -> description.name.startsWith(DeferredEtcdStart.PID + "."))
-                .flatMap(description -> components.getComponentConfigurationDTOs(description).stream())
-                .anyMatch(component -> component.state == ComponentConfigurationDTO.ACTIVE);
-        return !isOpen
-                ? Optional.of(new Problem(DeferredEtcdStart.PID + ": is not open yet", false))
-                : Optional.empty();
     }
 
     private Optional<Problem> lateStart() {

@@ -22,7 +22,6 @@ import org.apache.felix.gogo.runtime.CommandNotFoundException;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
-import org.consort.commands.CommandCatalogue;
 import org.consort.commands.CommandException;
 import org.consort.commands.Endpoint;
 import org.consort.commands.LocalEndpoint;
@@ -36,10 +35,6 @@ final class ShellSession implements Runnable {
 
     /** For a single command, no questions are asked. */
     private static final User NOBODY = question -> Optional.empty();
-
-    /** A confirmed line runs again, so it must not contain or call a second command. */
-    private static final String SINGLE_COMMAND =
-            "\\s*(consort:)?(" + String.join("|", CommandCatalogue.verbs()) + ") +\\w[^;|&(){}]*";
 
     private final SocketChannel channel;
     private final CommandProcessor processor;
@@ -122,8 +117,9 @@ final class ShellSession implements Runnable {
     }
 
     /** Sends the client the completions for its Tab key. */
-    private static void sendCompletions(CommandSession session, DataOutputStream out) throws IOException {
-        List<String> commands = new ArrayList<>(GogoCommands.completions());
+    private void sendCompletions(CommandSession session, DataOutputStream out) throws IOException {
+        List<String> commands =
+                new ArrayList<>(GogoCommands.completions(node.extensions().commands()));
         if (session.get(".commands") instanceof Collection<?> names) {
             names.stream()
                     .map(String::valueOf)
@@ -134,7 +130,7 @@ final class ShellSession implements Runnable {
                 .write(String.join("\n", commands).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static int shell(CommandSession session, PrintStream errors, User user) throws IOException {
+    private int shell(CommandSession session, PrintStream errors, User user) throws IOException {
         session.getConsole()
                 .println(
                         "Consort shell. 'help' lists the commands; 'exit' closes the shell and leaves the container running.");
@@ -147,7 +143,13 @@ final class ShellSession implements Runnable {
         }
     }
 
-    private static int execute(CommandSession session, String line, PrintStream errors, User user) throws IOException {
+    /** A confirmed line runs again, so it must not contain or call a second command. */
+    private boolean isSingleCommand(String line) {
+        String verbs = String.join("|", node.extensions().commands().verbs());
+        return line.matches("\\s*(consort:)?(" + verbs + ") +\\w[^;|&(){}]*");
+    }
+
+    private int execute(CommandSession session, String line, PrintStream errors, User user) throws IOException {
         if (line.isBlank()) {
             return 0;
         }
@@ -160,7 +162,7 @@ final class ShellSession implements Runnable {
         } catch (CommandException e) {
             int code = e.report(errors);
             return !e.confirmation().isEmpty()
-                            && line.matches(SINGLE_COMMAND)
+                            && isSingleCommand(line)
                             && user.readLine("continue? yes/no> ").equals(Optional.of("yes"))
                     ? execute(session, line + " " + e.confirmation(), errors, NOBODY)
                     : code;

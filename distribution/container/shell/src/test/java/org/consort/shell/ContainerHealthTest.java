@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.consort.Group;
-import org.consort.feature.Features;
+import org.consort.commands.Extension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,12 +23,12 @@ class ContainerHealthTest {
 
     @ParameterizedTest
     @CsvSource({"0, , true", "0, starting, false", "1, starting, false", "2, starting, false"})
-    void a_node_is_healthy_only_with_its_features(int readsWhileJoining, String whyNotReady, boolean healthy)
-            throws InterruptedException {
+    void a_node_is_healthy_only_if_the_checks_of_its_extensions_pass(
+            int readsWhileJoining, String whyNotReady, boolean healthy) throws InterruptedException {
         AtomicInteger reads = new AtomicInteger();
         Supplier<Group.State> state =
                 () -> reads.incrementAndGet() > readsWhileJoining ? Group.State.ACTIVE : Group.State.JOINING;
-        Features features = proxy(Features.class, (self, method, arguments) -> Optional.ofNullable(whyNotReady));
+        List<Extension.Fault> faults = whyNotReady == null ? List.of() : List.of(new Extension.Fault("", whyNotReady));
         List<Group> groups = new ArrayList<>();
         groups.add(proxy(Group.class, (self, method, arguments) -> switch (method.getName()) {
             case "state" -> state.get();
@@ -45,11 +45,10 @@ class ContainerHealthTest {
                         List.of(),
                         Duration.ZERO,
                         Duration.ZERO);
-            case "get" -> features;
             default -> "";
         }));
 
-        ContainerHealth health = new ContainerHealth(() -> groups, List::of, () -> true)
+        ContainerHealth health = new ContainerHealth(() -> groups, List::of, group -> faults)
                 .await(Duration.ZERO, System::nanoTime, new PrintStream(OutputStream.nullOutputStream()));
 
         assertEquals(healthy, health.isGood());
@@ -66,7 +65,7 @@ class ContainerHealthTest {
             return List.of(new Problems.Problem("a problem", lasting));
         };
 
-        new ContainerHealth(List::of, slowCheck, () -> false)
+        new ContainerHealth(List::of, slowCheck, any -> List.of())
                 .await(Duration.ofSeconds(100), now::get, new PrintStream(OutputStream.nullOutputStream()));
 
         assertEquals(Duration.ofSeconds(seconds), Duration.ofNanos(now.get()));
@@ -94,7 +93,7 @@ class ContainerHealthTest {
             default -> "";
         });
 
-        ContainerHealth health = new ContainerHealth(() -> List.of(group), List::of, () -> false)
+        ContainerHealth health = new ContainerHealth(() -> List.of(group), List::of, any -> List.of())
                 .local(true)
                 .await(Duration.ZERO, System::nanoTime, new PrintStream(OutputStream.nullOutputStream()));
 

@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
+import org.consort.commands.CommandCatalogue;
 import org.consort.commands.CommandRunner;
 import org.consort.commands.NodeServices;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,8 @@ class ShellSocketTest {
             } else if (method.getName().equals("execute")) {
                 executed.add(given[0].toString());
                 // Fails for lack of a confirmation.
-                new CommandRunner(List.of("db", "drop", "t"), "").run((request, lines) -> 0, home, System.out);
+                new CommandRunner(CommandCatalogue.CORE, List.of("db", "drop", "t"), "")
+                        .run((request, lines) -> 0, home, System.out);
             }
             return null;
         }));

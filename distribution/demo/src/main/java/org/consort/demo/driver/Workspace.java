@@ -20,11 +20,13 @@ final class Workspace {
     private final Path base;
     private final Path folder;
     private final String transport;
+    private final boolean usesRatis;
     private final List<String> addresses;
 
     private Workspace(Options options, Path folder, List<String> addresses) {
         this.base = options.base();
         this.transport = options.transport();
+        this.usesRatis = options.protocols().contains("ratis");
         this.folder = folder;
         this.addresses = addresses;
     }
@@ -59,6 +61,12 @@ final class Workspace {
                 base.resolve("demo/consort-demo.jar"),
                 home.resolve("deploy/consort-demo.jar"),
                 StandardCopyOption.REPLACE_EXISTING);
+        if (usesRatis) {
+            Files.copy(
+                    base.resolve("examples/consort-ratis.jar"),
+                    home.resolve("deploy/consort-ratis.jar"),
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
         write(etc.resolve("org.consort.node.cfg"), "name = " + name);
         write(
                 etc.resolve("org.consort.transport." + transport + "-main.cfg"),

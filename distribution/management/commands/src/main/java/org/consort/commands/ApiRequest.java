@@ -17,7 +17,6 @@ import org.consort.SecurityLevel;
 import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.VoterId;
-import org.consort.feature.FeatureReader;
 import org.consort.spi.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -66,13 +65,13 @@ public final class ApiRequest {
         return caller;
     }
 
-    FeatureReader featureReader() {
-        return node.featureReader()
-                .orElseThrow(() -> new Problem(
-                                Problem.UNAVAILABLE,
-                                "no-deployer",
-                                "this node can't read features, because its deployer is not running; 'consort status' shows why")
-                        .later());
+    /**
+     * The object that a command in this container has {@linkplain Endpoint.Request#withAttachment attached}, if any.
+     */
+    public <T> Optional<T> attachment(Class<T> type) {
+        return caller instanceof LocalEndpoint.LocalCaller local
+                ? local.request().attachment().filter(type::isInstance).map(type::cast)
+                : Optional.empty();
     }
 
     /** The group that the path names. */
@@ -84,7 +83,7 @@ public final class ApiRequest {
     }
 
     /** The value of a part in braces of the route's path. */
-    String variable(String name) {
+    public String variable(String name) {
         String value = variables.get(name);
         if (value == null) {
             throw new IllegalStateException("route " + route.path() + " has no {" + name + "}");
@@ -101,7 +100,7 @@ public final class ApiRequest {
      * Refuses a request without a valid token, on the loopback too, since this needs more rights than everybody there
      * has.
      */
-    void requireToken(String why) {
+    public void requireToken(String why) {
         if (caller.isAuthenticated()) {
             requireRole(Role.OPERATE);
         } else {
@@ -153,7 +152,7 @@ public final class ApiRequest {
     }
 
     /** The parameter {@code limit}: how many items a response may have. */
-    int limit() {
+    public int limit() {
         long limit = query.number("limit").orElse(100L);
         int most = hasLocalCaller() ? Integer.MAX_VALUE : 1000;
         if (limit < 1 || limit > most) {
@@ -179,8 +178,8 @@ public final class ApiRequest {
                 .equalsIgnoreCase(stack.settings().getOrDefault("storage", "").strip());
     }
 
-    /** A model of the group. */
-    <T> T model(Class<T> type) {
+    /** A model of the group. Throws a {@link Problem} if the group does not have it. */
+    public <T> T model(Class<T> type) {
         try {
             return group().get(type);
         } catch (IllegalArgumentException e) {
@@ -189,12 +188,12 @@ public final class ApiRequest {
     }
 
     /** The body: a JSON object with the route's fields. A missing body counts as an empty object. */
-    JsonFields fields() {
+    public JsonFields fields() {
         return new JsonFields("", body.length == 0 ? Map.of() : Json.readObject(body), route.fields());
     }
 
     /** The bytes of the body. */
-    byte[] bytes() {
+    public byte[] bytes() {
         return body;
     }
 
@@ -230,7 +229,7 @@ public final class ApiRequest {
      *
      * @throws Problem if the model refuses the arguments
      */
-    <T> T call(Supplier<T> operation) {
+    public <T> T call(Supplier<T> operation) {
         try {
             return operation.get();
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -252,13 +251,13 @@ public final class ApiRequest {
      * How long to wait for something that may not happen: the time that the client has asked for, but less than the
      * request may take, so that the client gets a response.
      */
-    Duration within(Optional<Duration> asked) {
+    public Duration within(Optional<Duration> asked) {
         Duration longest = timeout().dividedBy(4).multipliedBy(3);
         return asked.filter(time -> time.compareTo(longest) < 0).orElse(longest);
     }
 
     /** The value of a parameter that must be one of these words; the first is the default. */
-    String choice(String parameter, List<String> words) {
+    public String choice(String parameter, List<String> words) {
         String word = query.text(parameter).orElse(words.get(0));
         if (!words.contains(word)) {
             throw Query.wrong(parameter, "is '" + word + "', but must be " + String.join(" or ", words));

@@ -34,9 +34,9 @@ public record ApiResponse(int status, String type, Object content, Map<String, S
     /**
      * The response will be known later.
      *
-     * @param giveUp see {@link PendingBody}
+     * @param giveUp is called if the client has gone, or the server stops
      */
-    static ApiResponse later(CompletableFuture<ApiResponse> response, Runnable giveUp) {
+    public static ApiResponse later(CompletableFuture<ApiResponse> response, Runnable giveUp) {
         return of(new PendingBody(response, giveUp));
     }
 

@@ -21,29 +21,33 @@ import org.consort.database.Row;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionStep;
-import org.consort.spi.Role;
 import org.consort.monitoring.Inventory;
+import org.consort.spi.Role;
 
 /**
  * The database as one client may use it. Each method checks every table and lock that its request names, and throws a
  * {@link Problem} if the client may not use one of them. Handlers have no other way to the database.
  */
-final class ClientDatabase {
+public final class ClientDatabase {
 
     private final ApiRequest request;
     private final Database database;
 
     /** Reads one revision of a table. */
-    interface TableReader {
+    public interface TableReader {
 
+        /** The revision that is read. */
         long revision();
 
+        /** The row with this key. */
         Optional<Row> get(Key key);
 
+        /** The first rows of a range. */
         List<Row> scan(KeyRange range, int limit);
     }
 
-    ClientDatabase(ApiRequest request) {
+    /** Throws a {@link Problem} if the group has no database. */
+    public ClientDatabase(ApiRequest request) {
         this.request = request;
         this.database = request.model(Database.class);
     }
@@ -56,7 +60,8 @@ final class ClientDatabase {
                         || whySecret(table).isEmpty());
     }
 
-    Collection<TableInfo> tables() {
+    /** All tables. */
+    public Collection<TableInfo> tables() {
         return database.tables().values();
     }
 
@@ -68,7 +73,8 @@ final class ClientDatabase {
         return database.drop(writable(table));
     }
 
-    CompletableFuture<Long> put(String table, Key key, byte[] value) {
+    /** Writes a row. */
+    public CompletableFuture<Long> put(String table, Key key, byte[] value) {
         return database.put(writable(table), key, value);
     }
 
@@ -81,7 +87,7 @@ final class ClientDatabase {
     }
 
     /** Reads this node's state for a local read. A linearizable read sees every write that was acknowledged before. */
-    <T> T read(String table, Function<TableReader, T> reader) throws InterruptedException {
+    public <T> T read(String table, Function<TableReader, T> reader) throws InterruptedException {
         try (DatabaseSnapshot snapshot = request.isLocal()
                 ? Outcomes.now(request, database::snapshot)
                 : Outcomes.done(request, database::linearizableSnapshot).value()) {
@@ -172,19 +178,11 @@ final class ClientDatabase {
         return table;
     }
 
-    /**
-     * The scheduler's rows contain commands that members will run, and their environment variables. The etcd front end
-     * has users of its own, whose permissions this API would bypass.
-     */
     private Optional<String> whySecret(String table) {
-        if (table.startsWith("scheduler.")) {
-            return Optional.of(ClientScheduler.COMMANDS);
-        }
-        return table.startsWith("etcd.")
-                        || Outcomes.now(request, () -> database.get("etcd.auth", Key.of(table)))
-                                .isPresent()
-                ? Optional.of("table '" + table + "' is protected by the users of the etcd front end")
-                : Optional.empty();
+        return SecretTables.whySecret(
+                table,
+                (other, key) ->
+                        Outcomes.now(request, () -> database.get(other, key)).isPresent());
     }
 
     private record SnapshotReader(DatabaseSnapshot snapshot, String table) implements TableReader {

@@ -12,12 +12,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Describes how the words of a command become a request, and how its response is printed. */
+/**
+ * Describes how the words of a command become a request, and how its response is printed. The shell and the command
+ * line both run it. Its methods change it, so call them only before it is handed to the node.
+ */
 public final class Command {
 
     private static final Pattern OPERAND = Pattern.compile("(\\[)?([A-Z=]+)]?(\\.\\.\\.)?");
@@ -37,9 +41,12 @@ public final class Command {
     BiConsumer<Map<String, Object>, Map<String, Object>> after = (values, response) -> {};
 
     Sender sender = Conversation::send;
+    private boolean hasSteps;
 
     /** Sends the request of a command, and any others that it needs. Returns the JSON that is printed. */
-    interface Sender {
+    public interface Sender {
+
+        /** Runs on the user's side. An {@link IllegalArgumentException} reports invalid arguments. */
         String send(Conversation conversation, Endpoint.Request request) throws IOException;
     }
 
@@ -52,14 +59,22 @@ public final class Command {
      * @param request method and path, with {@code ~} for the group's path. Operands and options in braces are replaced,
      *     flags by nothing. A query parameter is left out if its value was not given
      */
-    Command(String usage, String summary, String request) {
+    public Command(String usage, String summary, String request) {
+        if (!usage.matches("[a-z]+( .*)?") || !request.matches("[A-Z]+ [~/].*")) {
+            throw new IllegalArgumentException("expected a usage such as 'counter add N' and a request such as"
+                    + " 'POST ~/counter', not '" + usage + "' and '" + request + "'");
+        }
         this.usage = usage;
         this.summary = summary;
         this.request = request.replace("~", "/v1/groups/{GROUP}");
     }
 
-    /** Sets what is printed, in the notation of {@link ResponseTable}. */
-    Command prints(String columns) {
+    /**
+     * Sets the tables that are printed, separated by semicolons. A table lists its columns: {@code name},
+     * {@code name=path.in.response} or {@code name=one|other}. Before them, with a colon, is the field that has the
+     * rows. {@code = field} prints a text with its lines.
+     */
+    public Command prints(String columns) {
         tables = columns;
         return this;
     }
@@ -68,43 +83,46 @@ public final class Command {
      * Sets the body: an operand, or JSON in single quotes whose strings are operands and options. {@code #} marks
      * numbers.
      */
-    Command sends(String template) {
+    public Command sends(String template) {
         body = template.replace('\'', '"');
         return this;
     }
 
     /** Requires {@code --force}, because the command destroys this. */
-    Command destroys(String what) {
+    public Command destroys(String what) {
         loss = what;
         return this;
     }
 
     /** Lets the command fail unless a field of the response has this value. */
-    Command succeedsIf(String field, Object value) {
+    public Command succeedsIf(String field, Object value) {
         success = Map.of(field, value);
         return this;
     }
 
     /** Checks or changes the arguments before the request is built. */
-    Command before(Consumer<Map<String, Object>> step) {
+    public Command before(Consumer<Map<String, Object>> step) {
         before = step;
+        hasSteps = true;
         return this;
     }
 
     /** Adds fields to the response, which is the step's second argument, before it is printed as a table. */
-    Command after(BiConsumer<Map<String, Object>, Map<String, Object>> step) {
+    public Command after(BiConsumer<Map<String, Object>, Map<String, Object>> step) {
         after = step;
+        hasSteps = true;
         return this;
     }
 
-    /** For a command that transfers files. */
-    Command sentBy(Sender other) {
+    /** Replaces the way in which the request is sent, for a command that transfers files. */
+    public Command sentBy(Sender other) {
         sender = other;
+        hasSteps = true;
         return this;
     }
 
     /** Sets the arguments of the example in the help. */
-    Command example(String arguments) {
+    public Command example(String arguments) {
         example = arguments;
         return this;
     }
@@ -128,15 +146,54 @@ public final class Command {
         return usage.substring(0, end).strip();
     }
 
-    /** Whether HTTP refuses this command. */
-    public boolean isLocalOnly() {
-        return route().isLocalOnly();
+    String verb() {
+        return name().split(" ", -1)[0];
     }
 
-    Route route() {
-        return new Routes(List.of())
-                .find(method(), request.split("[ ?]", -1)[1])
-                .route();
+    /**
+     * The route that this command uses.
+     *
+     * @throws Problem if there is none
+     */
+    public Route route(Routes routes) {
+        return routes.find(method(), request.split("[ ?]", -1)[1]).route();
+    }
+
+    /** This command as JSON; empty if it has steps of its own. */
+    Optional<Map<String, Object>> describe() {
+        return hasSteps
+                ? Optional.empty()
+                : Optional.of(Map.of(
+                        "usage",
+                        usage,
+                        "summary",
+                        summary,
+                        "request",
+                        request,
+                        "prints",
+                        tables,
+                        "sends",
+                        body,
+                        "destroys",
+                        loss,
+                        "example",
+                        example,
+                        "succeedsIf",
+                        success));
+    }
+
+    /** The reverse of {@link #describe}. */
+    static Command of(Map<?, ?> description) {
+        UnaryOperator<String> text = field -> String.valueOf(description.get(field));
+        Command command = new Command(text.apply("usage"), text.apply("summary"), text.apply("request"))
+                .prints(text.apply("prints"))
+                .sends(text.apply("sends"))
+                .destroys(text.apply("destroys"))
+                .example(text.apply("example"));
+        if (description.get("succeedsIf") instanceof Map<?, ?> fields) {
+            fields.forEach((field, value) -> command.succeedsIf(String.valueOf(field), value));
+        }
+        return command;
     }
 
     String method() {

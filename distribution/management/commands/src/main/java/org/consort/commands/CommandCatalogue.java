@@ -1,14 +1,19 @@
 package org.consort.commands;
 
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** All commands for groups. Each is declared next to its route. */
+/** Commands for groups. Each is declared next to its route. Immutable. */
 public final class CommandCatalogue {
 
-    /** In the order of the help. */
-    public static final List<Command> ALL = Stream.of(
+    /** The commands that exist without any extension. */
+    public static final CommandCatalogue CORE = new CommandCatalogue(Stream.of(
                     GroupHandlers.commands(),
                     ControlHandlers.commands(),
                     DatabaseHandlers.commands(),
@@ -16,13 +21,9 @@ public final class CommandCatalogue {
                     InventoryHandlers.commands(),
                     MemoryHandlers.commands(),
                     AgreementHandlers.commands(),
-                    ServiceHandlers.commands(),
-                    JobHandlers.commands(),
-                    StandbyHandlers.commands(),
-                    FeatureHandlers.commands(),
-                    DeploymentHandlers.commands())
+                    ServiceHandlers.commands())
             .flatMap(List::stream)
-            .toList();
+            .toList());
 
     /** The options that all commands have. */
     public static final String OPTIONS = "[--group GROUP] [--wait DURATION] [--json] [--watch]";
@@ -35,25 +36,88 @@ public final class CommandCatalogue {
         Exit code 0: success, 1: refused or failed, 2: invalid arguments or no answer.
         """;
 
-    private CommandCatalogue() {}
+    static final String EXTENSIONS_PATH = "/v1/extensions";
+
+    private final List<Command> all;
+
+    private CommandCatalogue(List<Command> all) {
+        this.all = all;
+    }
+
+    /** The core's commands, with one for each of these lists, and these others. */
+    static CommandCatalogue of(List<InventoryList> lists, List<Command> commands) {
+        return CORE.with(lists.stream().map(InventoryHandlers::command).toList())
+                .with(commands);
+    }
+
+    /** The commands of the core, and those of the extensions on the class path. */
+    public static CommandCatalogue onClassPath() {
+        List<Extension> extensions = ServiceLoader.load(Extension.class).stream()
+                .map(ServiceLoader.Provider::get)
+                .sorted(Comparator.comparing(Extension::name))
+                .toList();
+        return of(
+                extensions.stream().flatMap(each -> each.lists().stream()).toList(),
+                extensions.stream().flatMap(each -> each.commands().stream()).toList());
+    }
+
+    /**
+     * Asks a node for its commands. Those with steps of their own are missing, because code is never loaded from a
+     * node.
+     *
+     * @throws IOException if the node does not answer, or refuses the request
+     */
+    public static CommandCatalogue at(Endpoint node) throws IOException {
+        if (!(node.get(EXTENSIONS_PATH).get("extensions") instanceof List<?> extensions)) {
+            throw new IOException(node + " has refused to list its commands");
+        }
+        return CORE.with(extensions.stream()
+                .flatMap(each -> each instanceof Map<?, ?> map && map.get("commands") instanceof List<?> commands
+                        ? commands.stream()
+                        : Stream.empty())
+                .map(description -> Command.of((Map<?, ?>) description))
+                .toList());
+    }
+
+    /** Adds each command after the others with the same first word, or else at the end. */
+    private CommandCatalogue with(List<Command> more) {
+        Map<String, List<Command>> byVerb = Stream.concat(all.stream(), more.stream())
+                .collect(Collectors.groupingBy(Command::verb, LinkedHashMap::new, Collectors.toList()));
+        return new CommandCatalogue(
+                byVerb.values().stream().flatMap(List::stream).toList());
+    }
+
+    /** All commands, in the order of the help. */
+    public List<Command> all() {
+        return all;
+    }
+
+    /**
+     * Whether there is a command that begins with these words. A second word counts only if it must be a subcommand.
+     */
+    public boolean has(List<String> words) {
+        List<String> subcommands = subcommands(words.get(0));
+        return !subcommands.isEmpty()
+                && (subcommands.contains("")
+                        || words.size() < 2
+                        || words.get(1).startsWith("-")
+                        || subcommands.contains(words.get(1)));
+    }
 
     /** The first words of all commands, without duplicates. */
-    public static List<String> verbs() {
-        return ALL.stream()
-                .map(command -> command.name().split(" ", -1)[0])
-                .distinct()
-                .toList();
+    public List<String> verbs() {
+        return all.stream().map(Command::verb).distinct().toList();
     }
 
     /** The commands that begin with these words. */
-    public static List<Command> of(String name) {
-        return ALL.stream()
+    public List<Command> of(String name) {
+        return all.stream()
                 .filter(command -> (command.usage() + " ").startsWith(name + " "))
                 .toList();
     }
 
     /** The second words of the commands that begin with this one. */
-    public static List<String> subcommands(String verb) {
+    public List<String> subcommands(String verb) {
         return of(verb).stream()
                 .map(command -> command.name().substring(verb.length()).strip())
                 .distinct()
@@ -61,14 +125,14 @@ public final class CommandCatalogue {
     }
 
     /** A line for each verb, with its subcommands. */
-    public static String overview() {
+    public String overview() {
         return verbs().stream()
                 .map(verb -> ("  " + verb + " " + String.join("|", subcommands(verb))).stripTrailing() + "\n")
                 .collect(Collectors.joining());
     }
 
     /** The help for the commands that begin with this word. The prefix is what the user types before it. */
-    public static String help(String prefix, String verb) {
+    public String help(String prefix, String verb) {
         return of(verb).stream()
                 .map(command -> prefix + command.usage() + "\n    " + command.summary()
                         + (command.example.isEmpty() ? "" : ". Example: " + command.name() + " " + command.example)

@@ -27,17 +27,17 @@ public final class CommandRunner {
      * @param words begin with a verb of the catalogue
      * @param moreOptions the usage of options that the caller evaluates
      */
-    public CommandRunner(List<String> words, String moreOptions) {
+    public CommandRunner(CommandCatalogue catalogue, List<String> words, String moreOptions) {
         String verb = words.get(0);
-        List<Command> candidates = CommandCatalogue.of(verb);
+        List<Command> candidates = catalogue.of(verb);
         try {
             String first = candidates.get(0).name();
             boolean hasSubcommand =
                     !first.equals(verb) && words.size() > 1 && !words.get(1).startsWith("--");
-            if (hasSubcommand && !CommandCatalogue.subcommands(verb).contains(words.get(1))) {
-                throw CommandLine.unknown("subcommand", words.get(1), CommandCatalogue.subcommands(verb));
+            if (hasSubcommand && !catalogue.subcommands(verb).contains(words.get(1))) {
+                throw CommandLine.unknown("subcommand", words.get(1), catalogue.subcommands(verb));
             }
-            candidates = CommandCatalogue.of(hasSubcommand ? verb + " " + words.get(1) : first);
+            candidates = catalogue.of(hasSubcommand ? verb + " " + words.get(1) : first);
             Command last = candidates.get(candidates.size() - 1);
             command = last.accepts(words) ? last : candidates.get(0);
             line = new CommandLine(
@@ -65,16 +65,19 @@ public final class CommandRunner {
      * Whether the words after a verb ask for help. After the name of a program to run, {@code -h} is an argument of
      * that program.
      */
-    public static boolean wantsHelp(String verb, List<String> words, String moreOptions) {
+    public static boolean wantsHelp(CommandCatalogue catalogue, String verb, List<String> words, String moreOptions) {
         if (!CommandLine.hasFlag(words, "-h")
                 || CommandLine.hasFlag(words, "--help")
-                || !CommandCatalogue.verbs().contains(verb)) {
+                || !catalogue.verbs().contains(verb)) {
             return CommandLine.wantsHelp(words);
         }
         List<String> before = Stream.concat(Stream.of(verb), words.stream().limit(words.indexOf("-h")))
                 .toList();
         try {
-            return !new CommandRunner(before, moreOptions).command.usage().contains(" COMMAND...");
+            return !new CommandRunner(catalogue, before, moreOptions)
+                    .command
+                    .usage()
+                    .contains(" COMMAND...");
         } catch (CommandException incomplete) {
             return true;
         }
@@ -125,13 +128,8 @@ public final class CommandRunner {
         Optional<Duration> timeout = values.get("--wait") instanceof Long millis
                 ? Optional.of(Duration.ofMillis(millis * 4 / 3).plusSeconds(10))
                 : line.duration("--wait");
-        Optional<FeatureZip> feature = Optional.empty();
         Optional<byte[]> body = Optional.empty();
-        if (values.get("FILE") instanceof String file) {
-            feature = Optional.of(new FeatureZip(
-                    conversation.directory(), file, line.values("--repository"), conversation.progress()));
-            body = node.isInContainer() ? body : Optional.of(feature.get().bytes());
-        } else if (command.body.startsWith("{")) {
+        if (command.body.startsWith("{")) {
             body = Command.fillJson(Json.parse(command.body), values).map(Json::write);
         } else if (values.get(command.body) instanceof String text) {
             body = Optional.of(
@@ -143,7 +141,7 @@ public final class CommandRunner {
         if (command.request.contains("{GROUP}") && !values.containsKey("GROUP")) {
             values.put("GROUP", onlyGroup(conversation, timeout));
         }
-        return new Endpoint.Request(command.method(), command.target(values), body, feature, timeout);
+        return new Endpoint.Request(command.method(), command.target(values), body, timeout);
     }
 
     private static String onlyGroup(Conversation conversation, Optional<Duration> timeout) throws IOException {

@@ -134,7 +134,7 @@ final class ControlHandlers {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("member", result.member().name());
         facts.put("kind", result.kind());
-        GroupJson.putBytes(facts, result.value());
+        Json.putBytes(facts, result.value());
         facts.put("reason", result.reason());
         return facts;
     }

@@ -11,11 +11,21 @@ import java.util.function.Consumer;
  *
  * @param directory to which the names of files are relative
  * @param values of the operands and options
+ * @param progress prints a line for the user
  */
-record Conversation(Endpoint node, Path directory, Map<String, Object> values, Consumer<String> progress) {
+public record Conversation(Endpoint node, Path directory, Map<String, Object> values, Consumer<String> progress) {
 
-    /** Returns a successful response, without its lines of progress. */
-    String send(Endpoint.Request request) throws IOException {
+    /**
+     * Returns a successful response, without its lines of progress.
+     *
+     * @throws CommandException if the node refuses the request
+     */
+    public String send(Endpoint.Request request) throws IOException {
+        return send(request, "check that the node is running, or run 'consort doctor'");
+    }
+
+    /** Like {@link #send(Endpoint.Request)}, with other advice for the case that the node does not answer. */
+    public String send(Endpoint.Request request, String advice) throws IOException {
         StringBuilder text = new StringBuilder();
         try {
             int status = node.send(request, next -> {
@@ -32,9 +42,6 @@ record Conversation(Endpoint node, Path directory, Map<String, Object> values, C
             }
             return text.toString();
         } catch (IOException e) {
-            String advice = request.isStreamed() && request.upload().isEmpty()
-                    ? "if the deployment has begun, 'feature history' shows its result"
-                    : "check that the node is running, or run 'consort doctor'";
             throw new IOException(
                     "no answer from " + node + " (" + e.getMessage() + "): " + advice
                             + (request.method().equals("GET") || e instanceof ConnectException
@@ -44,7 +51,8 @@ record Conversation(Endpoint node, Path directory, Map<String, Object> values, C
         }
     }
 
-    static CommandException refusal(int status, String text) {
+    /** The failure of a command whose request has got this response. */
+    public static CommandException refusal(int status, String text) {
         Map<String, Object> problem = text.startsWith("{") ? Json.parse(text) : Map.of();
         String detail = String.valueOf(problem.getOrDefault("detail", text));
         if (problem.get("confirm") instanceof String option) {

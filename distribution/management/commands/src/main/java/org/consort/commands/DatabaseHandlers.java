@@ -175,7 +175,7 @@ final class DatabaseHandlers {
         Map<String, Object> facts = new LinkedHashMap<>();
         putKey(facts, row.key());
         facts.put("revision", row.revision());
-        GroupJson.putBytes(facts, row.value());
+        Json.putBytes(facts, row.value());
         return facts;
     }
 

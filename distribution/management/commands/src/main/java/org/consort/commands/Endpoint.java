@@ -22,39 +22,43 @@ public interface Endpoint {
      * @param method as in HTTP
      * @param target the path with the query
      * @param body empty if there is none
-     * @param feature replaces the body if the endpoint {@link #isInContainer}
      * @param timeout empty for the node's default
      * @param upload replaces the body. If reading it fails, the node does not get its end
+     * @param attachment reaches the handler as it is, but only if the endpoint {@link #isInContainer}
+     * @param isStreamed whether the response may take any time, since it is large or begins with lines of progress
      */
     record Request(
             String method,
             String target,
             Optional<byte[]> body,
-            Optional<FeatureZip> feature,
             Optional<Duration> timeout,
-            Optional<InputStream> upload) {
+            Optional<InputStream> upload,
+            Optional<Object> attachment,
+            boolean isStreamed) {
 
-        /** Creates a request without an upload. */
-        public Request(
-                String method,
-                String target,
-                Optional<byte[]> body,
-                Optional<FeatureZip> feature,
-                Optional<Duration> timeout) {
-            this(method, target, body, feature, timeout, Optional.empty());
+        /** Creates a request that is streamed if it asks for lines of progress. */
+        public Request(String method, String target, Optional<byte[]> body, Optional<Duration> timeout) {
+            this(method, target, body, timeout, Optional.empty(), Optional.empty(), target.contains("?progress=true"));
         }
 
         /** Creates a request without a body. */
         public Request(String method, String target, Optional<Duration> timeout) {
-            this(method, target, Optional.empty(), Optional.empty(), timeout);
+            this(method, target, Optional.empty(), timeout);
         }
 
-        /**
-         * Whether the response may take any time, since lines of progress precede the result, or since it is an
-         * archive.
-         */
-        public boolean isStreamed() {
-            return target.contains("?progress=true") || target.matches("[^?]*/jobs/[^/]+/archives/.*");
+        /** Returns this request with a body that is sent while it is read. */
+        public Request withUpload(InputStream in) {
+            return new Request(method, target, body, timeout, Optional.of(in), attachment, isStreamed);
+        }
+
+        /** Returns this request with an object for {@link ApiRequest#attachment}. */
+        public Request withAttachment(Object value) {
+            return new Request(method, target, body, timeout, upload, Optional.of(value), isStreamed);
+        }
+
+        /** Returns this request for a download, which may take any time. */
+        public Request streamed() {
+            return new Request(method, target, body, timeout, upload, attachment, true);
         }
     }
 
@@ -74,7 +78,7 @@ public interface Endpoint {
     }
 
     /**
-     * Whether this process is the node. It then reads a feature's files itself, and its standard input is not the
+     * Whether this process is the node. It can then read the user's files itself, and its standard input is not the
      * user's.
      */
     default boolean isInContainer() {

@@ -1,6 +1,5 @@
 package org.consort.commands;
 
-import org.consort.Statistics;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.ProtocolStack;
+import org.consort.Statistics;
 import org.consort.View;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,5 @@
 package org.consort.commands;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -136,23 +132,6 @@ public final class GroupJson {
                     Long.parseLong(text.substring(0, Math.max(0, colon))), Long.parseLong(text.substring(colon + 1))));
         } catch (NumberFormatException e) {
             return Optional.empty();
-        }
-    }
-
-    /** Adds bytes: as {@code text} if they are valid UTF-8, else as {@code base64}. */
-    public static void putBytes(Map<String, Object> facts, ByteBuffer bytes) {
-        try {
-            facts.put(
-                    "text",
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(bytes.duplicate())
-                            .toString());
-        } catch (CharacterCodingException e) {
-            // Not valid UTF-8.
-            facts.put(
-                    "base64",
-                    new String(Base64.getEncoder().encode(bytes.duplicate()).array(), StandardCharsets.US_ASCII));
         }
     }
 }

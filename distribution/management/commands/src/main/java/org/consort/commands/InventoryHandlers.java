@@ -1,8 +1,11 @@
 package org.consort.commands;
 
 import java.util.List;
-import org.consort.spi.Role;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.consort.monitoring.Inventory;
+import org.consort.spi.Role;
 
 /** The lists of the console. */
 final class InventoryHandlers {
@@ -20,11 +23,13 @@ final class InventoryHandlers {
                         "services",
                         "List replicated services with their replicas",
                         "replication replicas inactive calls detail"),
-                command("features", "List features with the members that run them", "version bundles members failed"),
                 command("regions", "List memory regions with their sizes", "bytes allocated=allocatedBytes"),
                 command("agreements", "List agreements with their values", "kind state value size detail"),
-                command("voters", "List voters and learners by name", "role state"),
-                command("standby", "List standby services with their holders", "state holder ready failed"));
+                command("voters", "List voters and learners by name", "role state"));
+    }
+
+    static Command command(InventoryList list) {
+        return command(list.name(), list.summary(), list.fields());
     }
 
     private static Command command(String list, String summary, String columns) {
@@ -41,23 +46,36 @@ final class InventoryHandlers {
     }
 
     private static ApiResponse list(ApiRequest request) {
-        String list = request.variable("list");
-        Inventory inventory = inventory(request, list);
+        String name = request.variable("list");
+        List<InventoryList> lists = request.node().extensions().lists();
+        for (InventoryList list : lists) {
+            if (list.name().equals(name)) {
+                request.requireRole(list.role());
+                return page(request, page -> Inventory.read(request.group(), list.items(), page));
+            }
+        }
+        Inventory inventory = inventory(request, name);
+        if (!Inventory.LISTS.contains(name)) {
+            List<String> names = Stream.concat(
+                            Inventory.LISTS.stream(), lists.stream().map(InventoryList::name))
+                    .toList();
+            throw Problem.bad("wrong-value", "there is no list '" + name + "': use one of " + names);
+        }
+        return page(request, page -> inventory.read(name, page));
+    }
+
+    private static ApiResponse page(ApiRequest request, Function<Inventory.Page, Map<String, Object>> read) {
         Query query = request.query();
         return ApiResponse.of(Outcomes.now(
                 request,
-                () -> inventory.read(
-                        list,
-                        new Inventory.Page(
-                                query.text("search").orElse(""),
-                                query.number("offset").orElse(0L),
-                                request.limit()))));
+                () -> read.apply(new Inventory.Page(
+                        query.text("search").orElse(""), query.number("offset").orElse(0L), request.limit()))));
     }
 
-    /** All clients may see the voters, the standby services and the features. The other lists are data. */
+    /** All clients may see the voters. The other lists are data. */
     private static Inventory inventory(ApiRequest request, String list) {
-        if (List.of("voters", "standby", "features").contains(list)) {
-            return new Inventory(request.group(), "objects.standby"::equals);
+        if (list.equals("voters")) {
+            return new Inventory(request.group(), table -> false);
         }
         request.requireRole(Role.WRITE);
         // A group may have these without having a database.

@@ -11,7 +11,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +101,7 @@ public final class Json {
      * @throws Problem if it is not valid JSON, or not an object
      */
     @SuppressWarnings("unchecked") // As object() has made it.
-    static Map<String, Object> readObject(byte[] text) {
+    public static Map<String, Object> readObject(byte[] text) {
         return (Map<String, Object>) read(text, false);
     }
 
@@ -181,5 +185,22 @@ public final class Json {
             array.add(value(parser, name, isExact));
         }
         return array;
+    }
+
+    /** Adds bytes: as {@code text} if they are valid UTF-8, else as {@code base64}. */
+    public static void putBytes(Map<String, Object> facts, ByteBuffer bytes) {
+        try {
+            facts.put(
+                    "text",
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(bytes.duplicate())
+                            .toString());
+        } catch (CharacterCodingException e) {
+            // Not valid UTF-8.
+            facts.put(
+                    "base64",
+                    new String(Base64.getEncoder().encode(bytes.duplicate()).array(), StandardCharsets.US_ASCII));
+        }
     }
 }

@@ -13,7 +13,7 @@ import org.consort.internal.NameSuggestions;
 /**
  * Reads the fields of a JSON object with their types. If one is invalid, throws a {@link Problem} that names the field.
  */
-final class JsonFields {
+public final class JsonFields {
 
     private final String where;
     private final Map<String, Object> values;
@@ -24,7 +24,7 @@ final class JsonFields {
      * @param where the object is in the body, for messages: empty, or for example {@code steps[2].}
      * @throws Problem if it has an unknown field; its text suggests the nearest name
      */
-    JsonFields(String where, Map<String, Object> values, List<String> known) {
+    public JsonFields(String where, Map<String, Object> values, List<String> known) {
         this.where = where;
         this.values = values;
         values.keySet().stream()
@@ -44,23 +44,28 @@ final class JsonFields {
         return nearest.isEmpty() ? problem : problem.with(what, name).with("nearest", nearest.get(0));
     }
 
-    boolean has(String name) {
+    /** Whether the field is present. */
+    public boolean has(String name) {
         return values.containsKey(name);
     }
 
-    String text(String name) {
+    /** A string that is required. */
+    public String text(String name) {
         return textIf(name).orElseThrow(() -> wrong(name, "is missing: expected a string"));
     }
 
-    Optional<String> textIf(String name) {
+    /** A string that is optional. */
+    public Optional<String> textIf(String name) {
         return typed(name, String.class, "a string");
     }
 
-    long number(String name) {
+    /** An integer that is required. */
+    public long number(String name) {
         return numberIf(name).orElseThrow(() -> wrong(name, "is missing: expected an integer"));
     }
 
-    Optional<Long> numberIf(String name) {
+    /** An integer that is optional. */
+    public Optional<Long> numberIf(String name) {
         return typed(name, Long.class, "an integer");
     }
 
@@ -85,7 +90,8 @@ final class JsonFields {
         return numbers;
     }
 
-    boolean flag(String name) {
+    /** A boolean; false if it is missing. */
+    public boolean flag(String name) {
         return typed(name, Boolean.class, "true or false").orElse(false);
     }
 
@@ -107,12 +113,12 @@ final class JsonFields {
     }
 
     /** A duration, in milliseconds. */
-    Optional<Duration> millis(String name) {
+    public Optional<Duration> millis(String name) {
         return numberIf(name).map(Duration::ofMillis);
     }
 
     /** A list of strings; empty if the field is missing. */
-    List<String> list(String name) {
+    public List<String> list(String name) {
         List<String> texts = new ArrayList<>();
         for (Object each : typed(name, List.class, "a list of strings").orElse(List.of())) {
             if (!(each instanceof String text)) {
@@ -124,7 +130,7 @@ final class JsonFields {
     }
 
     /** Strings by name; empty if the field is missing. */
-    Map<String, String> texts(String name) {
+    public Map<String, String> texts(String name) {
         Map<String, String> texts = new TreeMap<>();
         typed(name, Map.class, "an object with string values").ifPresent(map -> {
             for (Object each : map.entrySet()) {
@@ -152,7 +158,7 @@ final class JsonFields {
     }
 
     /** The response to an invalid field. */
-    Problem wrong(String name, String why) {
+    public Problem wrong(String name, String why) {
         return Problem.bad("wrong-field", "field '" + where + name + "' " + why).with("field", where + name);
     }
 

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +51,7 @@ public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) i
     private ApiResponse respond(LocalCaller caller, int bodyBytes) throws IOException {
         try {
             String[] target = caller.request.target().split("\\?", 2);
-            Routes.Found found = new Routes(List.of()).find(caller.request.method(), target[0]);
+            Routes.Found found = node.extensions().routes().find(caller.request.method(), target[0]);
             Route route = found.route();
             int length = route.load() == Route.Load.UPLOAD ? 0 : bodyBytes;
             if (length > BODY_LIMIT_BYTES) {

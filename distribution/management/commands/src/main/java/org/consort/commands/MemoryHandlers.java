@@ -135,7 +135,7 @@ final class MemoryHandlers {
                 request, () -> local ? region.getAcquire(offset, bytes) : region.getVolatile(offset, bytes));
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("receipt", GroupJson.receipt(read.receipt()));
-        GroupJson.putBytes(facts, java.nio.ByteBuffer.wrap(read.value()));
+        Json.putBytes(facts, java.nio.ByteBuffer.wrap(read.value()));
         return ApiResponse.of(facts);
     }
 

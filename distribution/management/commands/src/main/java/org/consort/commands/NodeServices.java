@@ -1,6 +1,7 @@
 package org.consort.commands;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Dictionary;
@@ -9,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.consort.Group;
 import org.consort.Registration;
-import org.consort.feature.FeatureReader;
 import org.consort.internal.NameSuggestions;
 import org.consort.internal.osgi.OpenGroup;
-import org.consort.scheduler.Scheduler;
 import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.InvalidSyntaxException;
@@ -25,18 +26,29 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The current groups of this node, and the other services that handlers use. Thread-safe. */
 @Component(service = NodeServices.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class NodeServices {
 
+    private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);
+
     private record Tracked(EventHistory history, Registration listener) {}
 
     private final Map<Group, Tracked> groups = new ConcurrentHashMap<>();
-    private final Map<String, Scheduler> schedulers = new ConcurrentHashMap<>();
 
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    private volatile @Nullable FeatureReader featureReader;
+    /** Guards the next four fields. */
+    private final Lock lock = new ReentrantLock();
+
+    private final List<Extensions.Contribution> offered = new ArrayList<>();
+    private final List<Runnable> listeners = new ArrayList<>();
+    private List<Route> serverRoutes = List.of();
+    private List<String> loggedRefusals = List.of();
+
+    /** Built when it is first needed, because that would otherwise delay the start of the groups. */
+    private volatile @Nullable Extensions extensions;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile @Nullable ConfigurationAdmin configurations;
@@ -58,20 +70,59 @@ public final class NodeServices {
                 .ifPresent(tracked -> tracked.listener().close());
     }
 
-    /** Adds the job scheduler of a group. */
+    /** Adds an extension, unless it is invalid or clashes with what the node has. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addScheduler(Scheduler scheduler, Map<String, Object> properties) {
-        schedulers.put(String.valueOf(properties.get("consort.group")), scheduler);
+    public void addExtension(Extension extension) {
+        Extensions.Contribution contribution = Extensions.Contribution.of(extension);
+        update(() -> offered.add(contribution));
     }
 
-    /** Removes a scheduler. */
-    public void removeScheduler(Scheduler scheduler) {
-        schedulers.values().remove(scheduler);
+    /** Removes an extension. Requests that its handlers are working on continue. */
+    public void removeExtension(Extension extension) {
+        update(() -> offered.removeIf(each -> each.extension().equals(extension)));
     }
 
-    /** Empty while the deployer is not running. */
-    public Optional<FeatureReader> featureReader() {
-        return Optional.ofNullable(featureReader);
+    /** Sets the routes that only the HTTP server has. They take precedence over those of extensions. */
+    public void setServerRoutes(List<Route> routes) {
+        update(() -> serverRoutes = List.copyOf(routes));
+    }
+
+    /** Calls a listener now, and after each change of the {@link #extensions}. The calls never overlap. */
+    public Registration watchExtensions(Runnable listener) {
+        update(() -> listeners.add(listener));
+        return () -> update(() -> listeners.remove(listener));
+    }
+
+    private void update(Runnable change) {
+        lock.lock();
+        try {
+            change.run();
+            extensions = null;
+            listeners.forEach(Runnable::run);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The current commands and routes. */
+    public Extensions extensions() {
+        Extensions current = extensions;
+        return current == null ? buildExtensions() : current;
+    }
+
+    private Extensions buildExtensions() {
+        lock.lock();
+        try {
+            Extensions built = new Extensions(offered, serverRoutes);
+            built.refusals().stream()
+                    .filter(text -> !loggedRefusals.contains(text))
+                    .forEach(LOG::error);
+            loggedRefusals = built.refusals();
+            extensions = built;
+            return built;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** The last events of a group. */
@@ -116,24 +167,6 @@ public final class NodeServices {
                         "no-such-group",
                         "no group '" + name + "' on this node; closest match: '" + nearest.get(0) + "'")
                 .with("nearest", nearest.get(0));
-    }
-
-    /**
-     * The scheduler of a group.
-     *
-     * @throws Problem if this node has none for the group; its text says how to configure one
-     */
-    Scheduler scheduler(String group) {
-        Scheduler found = schedulers.get(group);
-        if (found == null) {
-            throw new Problem(
-                    Problem.NOT_FOUND,
-                    "no-scheduler",
-                    "this node has no job scheduler for group '" + group
-                            + "': to add one, create etc/org.consort.scheduler-" + group + ".cfg with 'group = " + group
-                            + "' (and 'slots = 0' to run no jobs here). It is available while the node is in the group");
-        }
-        return found;
     }
 
     /** The configured settings of a group. */

@@ -6,7 +6,7 @@ import org.consort.ConsortException;
 import org.consort.Outcome;
 
 /** Waits for the outcomes of requests, and turns failures into problems. */
-final class Outcomes {
+public final class Outcomes {
 
     private Outcomes() {}
 
@@ -15,7 +15,7 @@ final class Outcomes {
      *
      * @throws Problem if the request was not carried out, or if that is unknown
      */
-    static <T> Outcome.Done<T> done(ApiRequest apiRequest, Supplier<CompletableFuture<T>> request)
+    public static <T> Outcome.Done<T> done(ApiRequest apiRequest, Supplier<CompletableFuture<T>> request)
             throws InterruptedException {
         try {
             return done(apiRequest

@@ -65,7 +65,7 @@ public final class Problem extends RuntimeException {
     }
 
     /** Adds a field to the response. */
-    Problem with(String name, Object value) {
+    public Problem with(String name, Object value) {
         facts.put(name, value);
         return this;
     }

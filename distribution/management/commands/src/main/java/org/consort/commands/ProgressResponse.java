@@ -10,10 +10,10 @@ import java.util.function.Consumer;
  * The response to a request that takes long. With {@code progress=true}, it has a JSON object on each line, and the
  * last one is the result.
  */
-final class ProgressResponse {
+public final class ProgressResponse {
 
     /** The work of the request. */
-    interface Work {
+    public interface Work {
         /** An empty line of progress keeps the client, and any proxy, from timing out. */
         Map<String, Object> run(Consumer<String> progress) throws InterruptedException;
     }
@@ -25,7 +25,8 @@ final class ProgressResponse {
         this.out = out;
     }
 
-    static ApiResponse of(ApiRequest request, Work work) throws InterruptedException {
+    /** Does the work, and returns its result. The route must have the query parameter {@code progress}. */
+    public static ApiResponse of(ApiRequest request, Work work) throws InterruptedException {
         if (request.choice("progress", List.of("false", "true")).equals("false")) {
             return ApiResponse.of(work.run(line -> {}));
         }

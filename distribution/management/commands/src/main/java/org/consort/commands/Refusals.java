@@ -9,7 +9,7 @@ public final class Refusals {
     private Refusals() {}
 
     /** The request was certainly not carried out. */
-    static Problem rejected(Outcome.Reason reason, String detail) {
+    public static Problem rejected(Outcome.Reason reason, String detail) {
         Problem problem = new Problem(status(reason), "rejected", "not executed: " + detail)
                 .with("outcome", "rejected")
                 .with("reason", reason);
@@ -17,7 +17,7 @@ public final class Refusals {
     }
 
     /** A model has refused the request: nothing has changed. */
-    static Problem refused(String reason, String detail) {
+    public static Problem refused(String reason, String detail) {
         int status = reason.startsWith("NO_SUCH") ? Problem.NOT_FOUND : Problem.CONFLICT;
         return new Problem(status, "refused", "nothing was changed: " + detail)
                 .with("outcome", "rejected")

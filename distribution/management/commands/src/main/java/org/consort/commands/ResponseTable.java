@@ -7,11 +7,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Prints a response. A table is described by its columns: {@code name}, {@code name=path.in.response} or
- * {@code name=one|other}. Before them, with a colon, is the field that has the rows. {@code = field} prints a text with
- * its lines. Semicolons separate tables.
- */
+/** Prints a response, in the notation of {@link Command#prints}. */
 final class ResponseTable {
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");

@@ -4,10 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.consort.spi.Role;
 
 /**
- * An operation of a node.
+ * An operation of a node, with its access rule. The node checks the client's token and role before it calls the
+ * handler. On a loopback address without credentials, clients without a token are admitted too, unless the handler
+ * calls {@link ApiRequest#requireToken}.
  *
  * @param method of HTTP
  * @param path with variables in braces: {@code /v1/groups/{group}/view}
@@ -53,11 +56,12 @@ public record Route(
     }
 
     /** A route that changes nothing, for all roles. */
-    public static Route get(String path, Handler handler) {
+    static Route get(String path, Handler handler) {
         return of("GET", path, handler).role(Role.READ);
     }
 
-    static Route of(String method, String path, Handler handler) {
+    /** A route for operators. {@link #role(Role)} opens it to others. */
+    public static Route of(String method, String path, Handler handler) {
         return new Route(method, path, List.of(), List.of(), Role.OPERATE, Load.GROUP, false, handler);
     }
 
@@ -67,11 +71,11 @@ public record Route(
     }
 
     /** Returns this route with these fields in its body. */
-    Route fields(String... names) {
+    public Route fields(String... names) {
         return new Route(method, path, query, List.of(names), role, load, isLocalOnly, handler);
     }
 
-    /** Returns this route for this role. Without one, a route that changes something is for operators. */
+    /** Returns this route for this role. A token with the role {@code read} can use only {@code GET}. */
     public Route role(Role other) {
         return new Route(method, path, query, fields, other, load, isLocalOnly, handler);
     }
@@ -82,8 +86,23 @@ public record Route(
     }
 
     /** Returns this route for only the shell and the admin socket. It is then not part of {@code docs/openapi.yaml}. */
-    Route localOnly() {
+    public Route localOnly() {
         return new Route(method, path, query, fields, role, load, true, handler);
+    }
+
+    /** Whether a request could match both routes. */
+    boolean overlaps(Route other) {
+        String[] own = path.split("/");
+        String[] parts = other.path.split("/");
+        return method.equals(other.method)
+                && own.length == parts.length
+                && IntStream.range(0, own.length)
+                        .allMatch(i -> own[i].equals(parts[i]) || own[i].startsWith("{") || parts[i].startsWith("{"));
+    }
+
+    @Override
+    public String toString() {
+        return method + " " + path;
     }
 
     /** The values of the variables in a path; empty if the path does not match. */

@@ -7,10 +7,7 @@ import java.util.stream.Stream;
 import org.consort.internal.NameSuggestions;
 import org.consort.spi.Role;
 
-/**
- * All operations of the HTTP API. To add another model, add its handlers here, and its operations to
- * {@code docs/openapi.yaml}.
- */
+/** Operations of a node. {@code docs/openapi.yaml} describes those of the distribution. Immutable. */
 public final class Routes {
 
     /**
@@ -21,31 +18,34 @@ public final class Routes {
      */
     public record Found(Route route, Map<String, String> variables) {}
 
-    private final List<Route> all = new ArrayList<>();
+    /** The routes that exist without any extension. */
+    static final Routes CORE = new Routes(GroupHandlers.routes())
+            .with(InventoryHandlers.routes())
+            .with(ControlHandlers.routes())
+            .with(Stream.of(
+                            MemoryHandlers.routes(),
+                            DatabaseHandlers.routes(),
+                            LockHandlers.routes(),
+                            ServiceHandlers.routes(),
+                            AgreementHandlers.routes())
+                    .flatMap(List::stream)
+                    .map(route -> route.role(Role.WRITE))
+                    .toList())
+            .with(List.of(Extensions.route()));
 
-    /** Adds the routes that only the HTTP server has. */
-    public Routes(List<Route> more) {
-        all.addAll(GroupHandlers.routes());
-        all.addAll(InventoryHandlers.routes());
-        all.addAll(ControlHandlers.routes());
-        Stream.of(
-                        MemoryHandlers.routes(),
-                        DatabaseHandlers.routes(),
-                        LockHandlers.routes(),
-                        ServiceHandlers.routes(),
-                        AgreementHandlers.routes())
-                .flatMap(List::stream)
-                .forEach(route -> all.add(route.role(Role.WRITE)));
-        JobHandlers.routes().forEach(route -> all.add(route.role(Role.OPERATE)));
-        all.addAll(StandbyHandlers.routes());
-        all.addAll(FeatureHandlers.routes());
-        all.addAll(new DeploymentHandlers().routes());
-        all.addAll(more);
+    private final List<Route> all;
+
+    private Routes(List<Route> all) {
+        this.all = all;
+    }
+
+    Routes with(List<Route> more) {
+        return new Routes(Stream.concat(all.stream(), more.stream()).toList());
     }
 
     /** All routes. */
     public List<Route> all() {
-        return List.copyOf(all);
+        return all;
     }
 
     /**

@@ -1,5 +1,5 @@
 /**
- * The management operations of a node. This package is exported only for Consort's own bundles.
+ * The management operations of a node. A bundle adds its own with an {@link org.consort.commands.Extension}.
  *
  * <p>A {@link org.consort.commands.Route} has the only implementation of an operation. Its handler runs on the caller's
  * thread, and waits for the group there. A {@link org.consort.commands.Command} describes how words become a request to
@@ -9,8 +9,10 @@
 @Export
 @Version("0.1.0")
 @NullMarked
+@Provisional
 package org.consort.commands;
 
+import org.consort.Provisional;
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

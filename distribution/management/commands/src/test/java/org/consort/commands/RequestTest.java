@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Errors in a request are reported with the name of the invalid part and the closest match name. */
 class RequestTest {
 
-    private final Routes routes = new Routes(List.of());
+    private final Routes routes = Routes.CORE;
 
     private static Map<String, Object> json(String text) {
         return Json.readObject(text.getBytes(StandardCharsets.UTF_8));

@@ -5,10 +5,14 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URL;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.consort.commands.NodeServices;
 
-/** Serves the files of the page. All of them are listed by name, so that no other file can be requested. */
+/** Serves the files of the page, and the scripts of extensions. No other file can be requested. */
 final class Pages extends HttpServlet {
 
     private static final long serialVersionUID = 1L;
@@ -23,6 +27,14 @@ final class Pages extends HttpServlet {
 
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
+
+    private static final Pattern SCRIPT = Pattern.compile("extension-(.+)\\.js");
+
+    private final transient NodeServices node;
+
+    Pages(NodeServices node) {
+        this.node = node;
+    }
 
     @Override
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -44,13 +56,19 @@ final class Pages extends HttpServlet {
         response.getOutputStream().write(file.get());
     }
 
-    /** Returns a file of the page, or empty if there is no file of this name. */
-    static Optional<byte[]> read(String name) throws IOException {
-        if (!name.matches("[a-z]+\\.(html|css|js|svg)")) {
+    /** Returns the content of a file, or empty if there is no file of this name. */
+    private Optional<byte[]> read(String name) throws IOException {
+        Matcher script = SCRIPT.matcher(name);
+        Optional<URL> file = script.matches()
+                ? node.extensions().consoleScript(script.group(1))
+                : Optional.of(name)
+                        .filter(plain -> plain.matches("[a-z]+\\.(html|css|js|svg)"))
+                        .map(plain -> Pages.class.getResource("page/" + plain));
+        if (file.isEmpty()) {
             return Optional.empty();
         }
-        try (InputStream in = Pages.class.getResourceAsStream("page/" + name)) {
-            return in == null ? Optional.empty() : Optional.of(in.readAllBytes());
+        try (InputStream in = file.get().openStream()) {
+            return Optional.of(in.readAllBytes());
         }
     }
 }

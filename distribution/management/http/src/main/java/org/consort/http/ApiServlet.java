@@ -5,6 +5,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.consort.Group;
@@ -36,7 +37,6 @@ final class ApiServlet extends HttpServlet {
     private final transient HttpSettings.Bounds bounds;
     private final transient PulseHandlers pulses;
     private final transient EventStreams streams;
-    private final transient Routes routes;
     private final transient AuditLog audit;
     private final transient Semaphore room;
     private final transient Exchanges exchanges = new Exchanges();
@@ -48,7 +48,7 @@ final class ApiServlet extends HttpServlet {
         this.bounds = bounds;
         this.streams = new EventStreams(bounds);
         this.pulses = new PulseHandlers(streams.room());
-        this.routes = new Routes(Stream.concat(Stream.of(streams.route()), pulses.routes().stream())
+        node.setServerRoutes(Stream.concat(Stream.of(streams.route()), pulses.routes().stream())
                 .toList());
         this.room = new Semaphore(bounds.requests());
     }
@@ -61,7 +61,7 @@ final class ApiServlet extends HttpServlet {
         }
         exchanges.begin();
         try {
-            Routes.Found found = routes.find(request.getMethod(), request.getRequestURI());
+            Routes.Found found = routes().find(request.getMethod(), request.getRequestURI());
             if (streams.isFor(found.route(), request)) {
                 ApiRequest asked = check(request, found, NO_BODY);
                 streams.serve(asked, request, response);
@@ -146,7 +146,7 @@ final class ApiServlet extends HttpServlet {
     }
 
     Routes routes() {
-        return routes;
+        return node.extensions().httpRoutes();
     }
 
     /** @throws Problem if the client may not use the route */
@@ -157,6 +157,7 @@ final class ApiServlet extends HttpServlet {
 
     /** Ends all event streams, and waits a little for the responses to other requests. */
     void close() {
+        node.setServerRoutes(List.of());
         streams.close();
         pulses.close();
         if (!exchanges.stop(STOP_MILLIS)) {

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Logs who has changed something over HTTP: changes of groups, jobs and features always, changes of data at the level
- * {@code DEBUG}. Counts the requests that were denied access, and logs them at most once per second. Thread-safe.
+ * Logs who has changed something over HTTP: operators' changes always, changes of data at the level {@code DEBUG}.
+ * Counts the requests that were denied access, and logs them at most once per second. Thread-safe.
  */
 final class AuditLog implements LongSupplier {
 

@@ -22,6 +22,7 @@ import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.View;
 import org.consort.commands.GroupJson;
+import org.consort.commands.Json;
 import org.consort.control.Control;
 import org.consort.control.HistoryHead;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +113,7 @@ final class EventBuffer implements GroupListener {
         facts.put("sender", message.sender().name());
         facts.put("level", message.level());
         facts.put("sha256", sha256(message.payload()));
-        GroupJson.putBytes(facts, message.payload());
+        Json.putBytes(facts, message.payload());
         return facts;
     }
 

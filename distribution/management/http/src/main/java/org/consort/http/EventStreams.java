@@ -43,7 +43,7 @@ final class EventStreams {
 
     Route route() {
         // A HEAD request gets no stream.
-        return Route.get(PATH, request -> ApiResponse.of(Map.of()))
+        return Route.of("GET", PATH, request -> ApiResponse.of(Map.of()))
                 .query("after")
                 .role(Role.WRITE);
     }

@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.consort.spi.MemoryShare;
 
 /**
  * All requests that the server is processing. Limits the memory for their bodies, and lets them end before the server
@@ -21,19 +20,20 @@ final class Exchanges {
     private static final long FLUSH_MILLIS = 500;
 
     /** Has a permit for each byte that the bodies of requests may take together. */
-    final Semaphore requestMemory = memory(MemoryShare.HTTP_REQUESTS);
+    final Semaphore requestMemory = memory(2);
 
     /** The same for responses. It is separate, so that incomplete requests can't hold back responses. */
-    final Semaphore responseMemory = memory(MemoryShare.HTTP_RESPONSES);
+    final Semaphore responseMemory = memory(4);
 
     private final Semaphore idle = new Semaphore(Integer.MAX_VALUE);
     private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
     private volatile boolean isOverdue;
 
-    private static Semaphore memory(MemoryShare share) {
+    /** A part of the heap: see {@code docs/operations/memory-budget.md}. */
+    private static Semaphore memory(int sixtyFourths) {
         return new Semaphore(
-                (int) Math.min(Integer.MAX_VALUE, share.of(Runtime.getRuntime().maxMemory())));
+                (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 64 * sixtyFourths));
     }
 
     /** Begins an exchange. It has no time limit of its own: those who produce the response have one. */

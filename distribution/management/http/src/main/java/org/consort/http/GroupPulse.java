@@ -1,7 +1,5 @@
 package org.consort.http;
 
-import org.consort.VersionLevel;
-import org.consort.Statistics;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -11,8 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Statistics;
+import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.commands.GroupJson;
 
@@ -101,7 +100,10 @@ final class GroupPulse {
                 "read",
                 probe.take(now),
                 "delivery",
-                statistics.histogram("delivery.latency.histogram").map(latencies::take).orElse(Map.of())));
+                statistics
+                        .histogram("delivery.latency.histogram")
+                        .map(latencies::take)
+                        .orElse(Map.of())));
         Map<String, Object> facts = new LinkedHashMap<>(GroupJson.group(group));
         Optional<View> view = GroupJson.viewOf(group);
         facts.put(

@@ -1,10 +1,8 @@
 package org.consort.http;
 
-import org.consort.Statistics;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.consort.Statistics;
 
 /**
  * The part of a histogram that is new since it was last read. The histograms in a group's statistics count from the
@@ -18,7 +16,9 @@ final class HistogramDelta {
     Map<String, Object> take(Statistics.Histogram histogram) {
         Map<Long, Long> now = new LinkedHashMap<>();
         for (int i = 0; i < histogram.bounds().size(); i++) {
-            now.put(histogram.unit().toMicros(histogram.bounds().get(i)), histogram.counts().get(i));
+            now.put(
+                    histogram.unit().toMicros(histogram.bounds().get(i)),
+                    histogram.counts().get(i));
         }
         Map<Long, Long> recent = new LinkedHashMap<>();
         now.forEach((micros, count) -> recent.put(micros, count - before.getOrDefault(micros, 0L)));

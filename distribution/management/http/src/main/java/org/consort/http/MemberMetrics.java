@@ -1,11 +1,11 @@
 package org.consort.http;
 
-import org.consort.Statistics;
 import java.util.List;
 import java.util.Map;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.commands.GroupJson;
 

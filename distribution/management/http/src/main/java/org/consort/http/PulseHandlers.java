@@ -36,10 +36,12 @@ final class PulseHandlers {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/v1/groups/{group}/deliveries", this::deliveries)
+                Route.of("GET", "/v1/groups/{group}/deliveries", this::deliveries)
                         .query("limit")
                         .role(Role.WRITE),
-                Route.get("/v1/groups/{group}/pulse", this::pulse).load(Route.Load.LOCAL));
+                Route.of("GET", "/v1/groups/{group}/pulse", this::pulse)
+                        .role(Role.READ)
+                        .load(Route.Load.LOCAL));
     }
 
     void add(Group group) {

@@ -16,6 +16,7 @@ import org.consort.GroupListener;
 import org.consort.Message;
 import org.consort.Registration;
 import org.consort.commands.GroupJson;
+import org.consort.commands.Json;
 
 /**
  * The messages delivered last, for display. It listens only for a while after a request, and in a busy group only until
@@ -103,7 +104,7 @@ final class RecentMessages implements GroupListener {
         ByteBuffer payload = message.payload();
         facts.put("size", payload.remaining());
         ByteBuffer shown = payload.slice(payload.position(), Math.min(SHOWN_BYTES, payload.remaining()));
-        GroupJson.putBytes(facts, shown);
+        Json.putBytes(facts, shown);
         return facts;
     }
 

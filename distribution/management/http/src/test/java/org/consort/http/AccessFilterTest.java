@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.commands.Problem;
-import org.consort.spi.Role;
 import org.consort.internal.TokenFile;
+import org.consort.spi.Role;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

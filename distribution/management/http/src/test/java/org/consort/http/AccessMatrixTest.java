@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.commands.ApiResponse;
+import org.consort.commands.Extension;
 import org.consort.commands.NodeServices;
 import org.consort.commands.Problem;
 import org.consort.commands.Routes;
@@ -28,11 +31,11 @@ import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
-import org.consort.spi.Role;
 import org.consort.internal.Utf8;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.junit.ConsortExtension;
 import org.consort.monitoring.Inventory;
+import org.consort.spi.Role;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -64,6 +67,7 @@ class AccessMatrixTest {
      */
     private static final String RULES = """
             READ      GET /v1/modules
+            READ      GET /v1/extensions
             READ      GET /v1/groups
             READ      GET ~
             READ      GET ~/view
@@ -115,6 +119,10 @@ class AccessMatrixTest {
             WRITE     DELETE ~/agreements/{agreement}
             WRITE     POST ~/agreements/{agreement}/propose
             WRITE     POST ~/agreements/{agreement}/freeze
+            """;
+
+    /** The same for the routes of the add-ons. */
+    private static final String ADDON_RULES = """
             READ      GET ~/standby
             OPERATE   POST ~/standby/{service}/move
             OPERATE   GET ~/jobs
@@ -157,7 +165,7 @@ class AccessMatrixTest {
     }
 
     static Stream<Rule> rules() {
-        return RULES.lines().map(Rule::of);
+        return (OpenApiTest.HAS_ADDONS ? RULES + ADDON_RULES : RULES).lines().map(Rule::of);
     }
 
     private static Database database() {
@@ -168,6 +176,7 @@ class AccessMatrixTest {
     static void create_tables() {
         TABLES.forEach(table -> database().create(table).join());
         database().put("etcd.auth", Key.of("with-etcd-users"), new byte[0]).join();
+        ServiceLoader.load(Extension.class).forEach(NODE::addExtension);
         NODE.addGroup(new OpenGroup(CONSORT.group("a")));
     }
 
@@ -186,7 +195,10 @@ class AccessMatrixTest {
 
         assertEquals(
                 operations,
-                rules().map(rule -> rule.method() + " " + rule.target().replaceFirst("\\?.*", ""))
+                (RULES + ADDON_RULES)
+                        .lines()
+                        .map(Rule::of)
+                        .map(rule -> rule.method() + " " + rule.target().replaceFirst("\\?.*", ""))
                         .collect(Collectors.toCollection(TreeSet::new)));
     }
 
@@ -233,7 +245,9 @@ class AccessMatrixTest {
 
     @Test
     void the_role_read_sees_no_data_in_the_inventory() throws InterruptedException {
-        for (String list : Inventory.LISTS) {
+        List<String> lists = new ArrayList<>(Inventory.LISTS);
+        NODE.extensions().lists().forEach(list -> lists.add(list.name()));
+        for (String list : lists) {
             ApiResponse response =
                     send(Client.READ, Rule.of("READ GET ~/inventory/" + list), "", new LockHandle(1, Receipt.NONE));
             int expected = switch (list) {

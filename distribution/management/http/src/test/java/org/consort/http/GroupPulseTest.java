@@ -1,6 +1,5 @@
 package org.consort.http;
 
-import org.consort.Statistics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +10,7 @@ import java.util.stream.IntStream;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.commands.EventHistory;
 import org.consort.testkit.abstraction.StubGroup;
@@ -45,7 +45,11 @@ class GroupPulseTest {
     @Test
     void no_member_is_shown_as_the_leader_of_a_protocol_without_a_leader() {
         assertEquals(List.of("member", "member"), roles(Statistics.NONE));
-        assertEquals(List.of("leader", "member"), roles(Statistics.builder().put(group.stack().protocol() + ".leader", A.toString()).build()));
+        assertEquals(
+                List.of("leader", "member"),
+                roles(Statistics.builder()
+                        .put(group.stack().protocol() + ".leader", A.toString())
+                        .build()));
     }
 
     private List<String> roles(Statistics statistics) {

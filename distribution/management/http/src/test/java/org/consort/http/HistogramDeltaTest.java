@@ -1,11 +1,11 @@
 package org.consort.http;
 
-import java.util.concurrent.TimeUnit;
-import java.util.List;
-import org.consort.Statistics.Histogram;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.consort.Statistics.Histogram;
 import org.junit.jupiter.api.Test;
 
 class HistogramDeltaTest {
@@ -14,9 +14,17 @@ class HistogramDeltaTest {
 
     @Test
     void only_what_came_since_the_last_look_counts() {
-        assertEquals(Map.of(), latencies.take(new Histogram(TimeUnit.MICROSECONDS, List.of(50L, 100L, 250L), List.of(900L, 0L, 0L, 0L))));
         assertEquals(
-                Map.of("medianMicros", 100L, "p99Micros", 250L), latencies.take(new Histogram(TimeUnit.MICROSECONDS, List.of(50L, 100L, 250L), List.of(901L, 98L, 2L, 0L))));
-        assertEquals(Map.of(), latencies.take(new Histogram(TimeUnit.MICROSECONDS, List.of(50L, 100L, 250L), List.of(901L, 98L, 2L, 0L))));
+                Map.of(),
+                latencies.take(
+                        new Histogram(TimeUnit.MICROSECONDS, List.of(50L, 100L, 250L), List.of(900L, 0L, 0L, 0L))));
+        assertEquals(
+                Map.of("medianMicros", 100L, "p99Micros", 250L),
+                latencies.take(
+                        new Histogram(TimeUnit.MICROSECONDS, List.of(50L, 100L, 250L), List.of(901L, 98L, 2L, 0L))));
+        assertEquals(
+                Map.of(),
+                latencies.take(
+                        new Histogram(TimeUnit.MICROSECONDS, List.of(50L, 100L, 250L), List.of(901L, 98L, 2L, 0L))));
     }
 }

@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.consort.commands.Extension;
 import org.consort.commands.NodeServices;
 import org.consort.commands.Route;
 import org.junit.jupiter.api.Test;
@@ -22,12 +25,19 @@ import org.junit.jupiter.api.Test;
  */
 class OpenApiTest {
 
+    static final boolean HAS_ADDONS = Files.exists(Path.of("../../addons/pom.xml"));
+
     private static final Path CONTRACT = Path.of("../../../docs/openapi.yaml");
     private static final HttpSettings.Bounds BOUNDS = HttpSettings.of(Map.of()).bounds();
 
     private final JsonNode contract = read();
-    private final List<Route> routes =
-            new ApiServlet(new NodeServices(), BOUNDS, new AuditLog()).routes().all();
+    private final List<Route> routes = routes();
+
+    private static List<Route> routes() {
+        NodeServices node = new NodeServices();
+        ServiceLoader.load(Extension.class).forEach(node::addExtension);
+        return new ApiServlet(node, BOUNDS, new AuditLog()).routes().all();
+    }
 
     private static JsonNode read() {
         try {
@@ -55,6 +65,9 @@ class OpenApiTest {
                                         : fields(operation.getValue()));
                     }
                 }));
+        if (!HAS_ADDONS) {
+            promised.keySet().retainAll(known(Route::query).keySet());
+        }
         return promised;
     }
 

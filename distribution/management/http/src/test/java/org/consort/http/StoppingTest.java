@@ -5,13 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import jakarta.servlet.http.HttpServletRequest;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consort.commands.ApiRequest;
 import org.consort.commands.NodeServices;
 import org.consort.commands.Problem;
 import org.consort.commands.Refusals;
-import org.consort.commands.Routes;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
@@ -58,7 +56,7 @@ class StoppingTest {
                 (self, method, arguments) -> null);
         return new ApiRequest(
                 new HttpCaller((HttpServletRequest) request, Duration.ofSeconds(30), new AuditLog(), exchanges),
-                new Routes(List.of()).find("POST", "/v1/groups/test/messages"),
+                node.extensions().routes().find("POST", "/v1/groups/test/messages"),
                 null,
                 new byte[0],
                 node);

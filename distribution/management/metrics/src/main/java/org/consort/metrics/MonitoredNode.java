@@ -8,7 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consort.Group;
-import org.consort.feature.FeatureReader;
+import org.consort.commands.Extensions;
 import org.consort.spi.transport.Transport;
 
 /**
@@ -17,8 +17,7 @@ import org.consort.spi.transport.Transport;
  * @param groups that are open
  * @param transports with their names
  * @param denials how many HTTP requests were denied access
- * @param featureReaders not empty if this node deploys features
- * @param checkpointAges for each scheduler, the seconds by job, with the name of its group
+ * @param extensions returns the current extensions, with their health checks and gauges
  * @param configured names of the groups that should be open
  * @param timeoutMillis how long a group's thread may be inactive before it counts as stuck
  */
@@ -26,21 +25,19 @@ record MonitoredNode(
         List<Group> groups,
         Map<Transport, String> transports,
         List<LongSupplier> denials,
-        List<FeatureReader> featureReaders,
-        Map<Supplier<Map<String, Double>>, String> checkpointAges,
+        Supplier<Extensions> extensions,
         Supplier<Set<String>> configured,
         long timeoutMillis) {
 
     /** Far longer than the suspicion timeout of other members, and longer than a transport's bundle may be missing. */
     private static final long TIMEOUT_MILLIS = 30_000;
 
-    MonitoredNode(Supplier<Set<String>> configured) {
+    MonitoredNode(Supplier<Extensions> extensions, Supplier<Set<String>> configured) {
         this(
                 new CopyOnWriteArrayList<>(),
                 new ConcurrentHashMap<>(),
                 new CopyOnWriteArrayList<>(),
-                new CopyOnWriteArrayList<>(),
-                new ConcurrentHashMap<>(),
+                extensions,
                 configured,
                 TIMEOUT_MILLIS);
     }

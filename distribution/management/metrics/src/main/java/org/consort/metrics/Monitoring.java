@@ -9,9 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apache.felix.hc.api.HealthCheck;
-import org.consort.feature.FeatureReader;
+import org.consort.commands.NodeServices;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.spi.transport.Transport;
 import org.osgi.framework.BundleContext;
@@ -35,7 +34,7 @@ public final class Monitoring {
 
     private static final String PATTERN = "osgi.http.whiteboard.servlet.pattern";
 
-    private final MonitoredNode node = new MonitoredNode(this::configured);
+    private final MonitoredNode node;
     private final Watchdog watchdog = new Watchdog();
     private final BundleContext bundles;
     private final ConfigurationAdmin configurations;
@@ -43,7 +42,9 @@ public final class Monitoring {
 
     /** Called by Declarative Services. */
     @Activate
-    public Monitoring(BundleContext bundles, @Reference ConfigurationAdmin configurations) {
+    public Monitoring(
+            BundleContext bundles, @Reference ConfigurationAdmin configurations, @Reference NodeServices services) {
+        this.node = new MonitoredNode(services::extensions, this::configured);
         this.bundles = bundles;
         this.configurations = configurations;
     }
@@ -83,31 +84,6 @@ public final class Monitoring {
     /** Removes it. */
     public void removeDenials(LongSupplier count) {
         node.denials().remove(count);
-    }
-
-    /** Adds the service whose presence shows that this node deploys features. */
-    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addFeatureReader(FeatureReader reader) {
-        node.featureReaders().add(reader);
-    }
-
-    /** Removes it. */
-    public void removeFeatureReader(FeatureReader reader) {
-        node.featureReaders().remove(reader);
-    }
-
-    /** Adds a job scheduler's ages of checkpoints. */
-    @Reference(
-            cardinality = ReferenceCardinality.MULTIPLE,
-            policy = ReferencePolicy.DYNAMIC,
-            target = "(consort.gauge=job.checkpoint.age)")
-    public void addCheckpointAges(Supplier<Map<String, Double>> ages, Map<String, Object> properties) {
-        node.checkpointAges().put(ages, String.valueOf(properties.get("consort.group")));
-    }
-
-    /** Removes them. */
-    public void removeCheckpointAges(Supplier<Map<String, Double>> ages) {
-        node.checkpointAges().remove(ages);
     }
 
     /** Registers the pages and the checks. */

@@ -6,8 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import org.consort.Group;
-import org.consort.VersionLevel;
-import org.consort.feature.Features;
+import org.consort.commands.Extension;
 
 /**
  * The health probes of a node. They need no credentials, so the answers contain the names and states of groups, but no
@@ -29,7 +28,7 @@ enum Probe {
     },
     /**
      * Whether the node is in all configured groups, none of them is blocked or lacks this node's vote, and their models
-     * and features run.
+     * run, and the checks of the extensions pass.
      */
     READY {
         @Override
@@ -41,10 +40,13 @@ enum Probe {
             for (Group group : node.groups()) {
                 missing.remove(group.name());
                 Group.Status status = group.status();
+                List<Extension.Fault> ofExtensions = status.state() == Group.State.ACTIVE
+                        ? node.extensions().get().check(group)
+                        : List.of();
                 if (status.state() != Group.State.ACTIVE) {
                     faults.add("group '" + group.name() + "' is " + status.state());
-                } else if (!node.featureReaders().isEmpty() && lacksFeatures(group)) {
-                    faults.add("the features of group '" + group.name() + "' are not running");
+                } else if (!ofExtensions.isEmpty()) {
+                    ofExtensions.forEach(fault -> faults.add(fault.summary()));
                 } else if (!status.areModelsReady()) {
                     faults.add("a model of group '" + group.name() + "' "
                             + (status.has(Group.Condition.Kind.MODEL_FAILED) ? "has failed" : "is starting"));
@@ -78,17 +80,6 @@ enum Probe {
     };
 
     abstract void collectFaults(MonitoredNode node, List<String> faults);
-
-    private static boolean lacksFeatures(Group group) {
-        try {
-            return group.get(Features.class).whyNotReady().isPresent()
-                    && group.status().versions().stream()
-                            .noneMatch(each -> each.module().equals("features") && each.level() == VersionLevel.NONE);
-        } catch (IllegalArgumentException e) {
-            // The group does not have the model.
-            return false;
-        }
-    }
 
     /** The name in URLs and tags. */
     String label() {

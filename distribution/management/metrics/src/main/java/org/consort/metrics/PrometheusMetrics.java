@@ -21,16 +21,21 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.commands.Extension;
 import org.consort.monitoring.Metric;
 import org.consort.monitoring.MetricCatalogue;
 import org.consort.monitoring.StatisticsSample;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** All metrics of a node, in the types of Prometheus. */
 final class PrometheusMetrics {
 
+    private static final Logger LOG = LoggerFactory.getLogger(PrometheusMetrics.class);
+
     private PrometheusMetrics() {}
 
-    /** The names of all metrics but those of the JVM, as Prometheus shows them. */
+    /** The names of all metrics but those of the JVM and of extensions, as Prometheus shows them. */
     static Set<String> names() {
         Set<String> names = new TreeSet<>(Set.of(
                 "consort_group_stack_info",
@@ -39,7 +44,6 @@ final class PrometheusMetrics {
                 "consort_http_denied_requests_total"));
         Stream.concat(MetricCatalogue.OF_GROUPS.stream(), MetricCatalogue.OF_TRANSPORTS.stream())
                 .forEach(metric -> names.add(metric.name() + (metric.kind() == Metric.Kind.COUNTER ? "_total" : "")));
-        names.addAll(WorkloadMetrics.NAMES);
         return names;
     }
 
@@ -52,7 +56,6 @@ final class PrometheusMetrics {
         List<MetricSnapshot> all = new ArrayList<>(JvmMetrics.read());
         MetricCatalogue.OF_GROUPS.forEach(metric -> all.add(snapshot(metric, groups, "group")));
         MetricCatalogue.OF_TRANSPORTS.forEach(metric -> all.add(snapshot(metric, transports, "transport")));
-        all.addAll(WorkloadMetrics.read(node));
         all.add(stacks(groups));
         all.add(states(groups));
         all.add(conditions(groups));
@@ -65,7 +68,32 @@ final class PrometheusMetrics {
                                 .sum())
                         .build())
                 .build());
+        node.extensions().get().gauges().forEach(gauge -> add(gauge, node.groups(), all));
         return new MetricSnapshots(all);
+    }
+
+    /** An extension's mistake must not cost the operator all other metrics. */
+    private static void add(Extension.Gauge gauge, List<Group> groups, List<MetricSnapshot> all) {
+        try {
+            if (names().contains(gauge.name())
+                    || all.stream()
+                            .anyMatch(other -> other.getMetadata().getName().equals(gauge.name()))) {
+                throw new IllegalArgumentException("another metric has this name");
+            }
+            GaugeSnapshot.Builder snapshot =
+                    GaugeSnapshot.builder().name(gauge.name()).help(gauge.help());
+            for (Group group : groups) {
+                gauge.values()
+                        .apply(group)
+                        .forEach((label, value) -> snapshot.dataPoint(GaugeDataPointSnapshot.builder()
+                                .labels(Labels.of("group", group.name(), gauge.label(), label))
+                                .value(value)
+                                .build()));
+            }
+            all.add(snapshot.build());
+        } catch (RuntimeException e) {
+            LOG.error("the gauge '{}' of an extension is left out of the metrics: {}", gauge.name(), e.toString());
+        }
     }
 
     /**

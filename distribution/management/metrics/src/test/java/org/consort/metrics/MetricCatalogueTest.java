@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -12,8 +13,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.StackChangeResult;
-import org.consort.database.Database;
-import org.consort.database.Key;
+import org.consort.commands.Extension;
 import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,7 +46,6 @@ class MetricCatalogueTest {
         PrometheusText read = single.scrape();
         Set<String> silent = PrometheusMetrics.names();
         silent.removeAll(read.types().keySet());
-        silent.removeAll(WorkloadMetrics.NAMES);
         assertEquals(ELSEWHERE, silent);
         assertEquals(1, read.value("consort_group_primary", GROUP));
         assertEquals(1, read.value("consort_group_members", GROUP));
@@ -67,24 +66,26 @@ class MetricCatalogueTest {
     }
 
     @Test
-    void standby_services_and_jobs_have_gauges() {
-        Database database = single.group.get(Database.class);
-        database.create("objects.standby").join();
-        Map.of(
-                        "holder/web", "{\"holder\":\"a\"}",
-                        "candidate/web/a", "{\"state\":\"active\"}",
-                        "holder/db", "{\"holder\":\"gone\"}",
-                        "candidate/db/b", "{\"state\":\"ready\"}")
-                .forEach((key, value) -> database.put(
-                                "objects.standby", Key.of(key), value.getBytes(StandardCharsets.UTF_8))
-                        .join());
-        single.watched.checkpointAges().put(() -> Map.of("melt", 42.0), "orders");
+    void the_gauges_of_an_extension_are_added_unless_they_fail_or_clash() {
+        single.services.addExtension(new Extension() {
+            @Override
+            public String name() {
+                return "shop";
+            }
 
-        assertEquals(1, value("consort_standby_active", "service=\"web\""));
-        assertEquals(0, value("consort_standby_ready_candidates", "service=\"web\""));
-        assertEquals(0, value("consort_standby_active", "service=\"db\""));
-        assertEquals(1, value("consort_standby_ready_candidates", "service=\"db\""));
-        assertEquals(42, value("consort_job_checkpoint_age_seconds", "id=\"melt\""));
+            @Override
+            public List<Gauge> gauges() {
+                return List.of(
+                        new Gauge("shop_failing", "Fails.", "item", group -> {
+                            throw new IllegalStateException("planted");
+                        }),
+                        new Gauge("consort_group_members", "Clashes.", "item", group -> Map.of("tea", 9.0)),
+                        new Gauge("shop_stock", "Items in stock.", "item", group -> Map.of("tea", 42.0)));
+            }
+        });
+
+        assertEquals(42, value("shop_stock", GROUP + ",item=\"tea\""));
+        assertEquals(1, value("consort_group_members", GROUP));
     }
 
     @Test

@@ -12,18 +12,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.consort.commands.Extension;
 import org.consort.internal.NameSuggestions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /** The dashboard, the alerts and the manual use the names of existing metrics. */
+@EnabledIf("hasAddons")
 class MonitoringFilesTest {
 
     private static final Path SHIPPED = Path.of("../../src/main/deployment/monitoring");
@@ -31,9 +35,16 @@ class MonitoringFilesTest {
     private static final Path REFERENCE = Path.of("../../../docs/reference/metrics.md");
     private static final Pattern METRIC = Pattern.compile("\\b(?:consort|jvm|process)_[a-z_]+\\b");
 
+    /** The files also cover the gauges of the add-ons. */
+    static boolean hasAddons() {
+        return Files.exists(Path.of("../../addons/pom.xml"));
+    }
+
     /** {@link MetricCatalogueTest} checks that a scrape has these metrics. */
     private static Set<String> known() {
         Set<String> known = PrometheusMetrics.names();
+        ServiceLoader.load(Extension.class)
+                .forEach(extension -> extension.gauges().forEach(gauge -> known.add(gauge.name())));
         JvmMetrics.read()
                 .forEach(of -> known.add(of.getMetadata().getName() + (of instanceof CounterSnapshot ? "_total" : "")));
         return known;

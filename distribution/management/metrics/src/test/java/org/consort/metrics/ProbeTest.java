@@ -7,12 +7,16 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.felix.hc.api.Result;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.commands.Extension;
 import org.consort.control.Change;
 import org.consort.control.Control;
 import org.consort.control.InlineHandler;
@@ -139,5 +143,32 @@ class ProbeTest {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    @Test
+    void a_node_is_not_ready_while_the_check_of_an_extension_fails() {
+        AtomicReference<Supplier<Optional<Extension.Fault>>> result = new AtomicReference<>(Optional::empty);
+        single.services.addExtension(new Extension() {
+            @Override
+            public String name() {
+                return "shop";
+            }
+
+            @Override
+            public Optional<Fault> check(Group group) {
+                return result.get().get();
+            }
+        });
+        assertEquals(List.of(), Probe.READY.faults(single.watched, single.watchdog));
+
+        result.set(() -> Optional.of(new Extension.Fault("the shop is closed", "a secret reason")));
+        assertEquals(List.of("the shop is closed"), Probe.READY.faults(single.watched, single.watchdog));
+
+        result.set(() -> {
+            throw new IllegalStateException("a secret reason");
+        });
+        assertEquals(
+                List.of("the health check of extension 'shop' has failed in group 'orders'"),
+                Probe.READY.faults(single.watched, single.watchdog));
     }
 }

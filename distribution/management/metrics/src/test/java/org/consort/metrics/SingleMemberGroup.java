@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.NodeSettings;
+import org.consort.commands.NodeServices;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
@@ -23,12 +24,12 @@ final class SingleMemberGroup implements AutoCloseable {
 
     private static final long TIMEOUT_MILLIS = 300;
 
+    final NodeServices services = new NodeServices();
     final MonitoredNode watched = new MonitoredNode(
             new CopyOnWriteArrayList<>(),
             new ConcurrentHashMap<>(),
             List.of(() -> 7),
-            new CopyOnWriteArrayList<>(),
-            new ConcurrentHashMap<>(),
+            services::extensions,
             () -> Set.of("orders"),
             TIMEOUT_MILLIS);
     final Watchdog watchdog = new Watchdog();

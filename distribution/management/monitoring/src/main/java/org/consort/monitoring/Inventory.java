@@ -14,13 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.consort.ConsortException;
 import org.consort.Group;
-import org.consort.Member;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.VoterId;
@@ -36,9 +31,6 @@ import org.consort.equilibrium.AgreementInfo;
 import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.Equilibrium;
 import org.consort.equilibrium.MaxMap;
-import org.consort.feature.FeatureDefinition;
-import org.consort.feature.Features;
-import org.consort.feature.MemberStatus;
 import org.consort.memory.Memory;
 import org.consort.service.ServiceInfo;
 import org.consort.service.Services;
@@ -48,27 +40,17 @@ import org.consort.spi.Blocking;
  * Lists what applications keep in a group, as values for JSON. {@code docs/openapi.yaml} describes the items.
  * Thread-safe.
  *
- * <p>Elections, locks and standby services are read linearizably, so a node that is cut off never names a former
- * leader. All else is this node's local state.
+ * <p>Elections and locks are read linearizably, so a node that is cut off never names a former leader. All else is this
+ * node's local state.
  */
 public final class Inventory {
 
     /** The names of the lists. */
-    public static final List<String> LISTS = List.of(
-            "elections",
-            "locks",
-            "maps",
-            "queues",
-            "services",
-            "features",
-            "regions",
-            "agreements",
-            "voters",
-            "standby");
+    public static final List<String> LISTS =
+            List.of("elections", "locks", "maps", "queues", "services", "regions", "agreements", "voters");
 
     private static final String LEADERS = "objects.leaders";
     private static final String QUEUES = "objects.queues";
-    private static final String STANDBY = "objects.standby";
     private static final String MAP_PREFIX = "map.";
 
     private final Group group;
@@ -117,9 +99,20 @@ public final class Inventory {
      * @throws NotExecutedException if this node can't know the list at present
      */
     public Map<String, Object> read(String list, Page page) {
+        return page(items(list), page);
+    }
+
+    /** Like {@link #read(String, Page)}, for another list. The function returns the fields of each item by its name. */
+    public static Map<String, Object> read(
+            Group group, Function<Group, Map<String, Map<String, Object>>> list, Page page) {
+        requireMember(group);
+        return page(list.apply(group).entrySet().stream().map(each -> new Item(each.getKey(), each::getValue)), page);
+    }
+
+    private static Map<String, Object> page(Stream<Item> items, Page page) {
         String search = page.search().toLowerCase(Locale.ROOT);
-        List<Item> matches = items(list)
-                .filter(item -> item.name().toLowerCase(Locale.ROOT).contains(search))
+        List<Item> matches = items.filter(
+                        item -> item.name().toLowerCase(Locale.ROOT).contains(search))
                 .sorted(Comparator.comparing(Item::name))
                 .toList();
         return Map.of(
@@ -146,12 +139,10 @@ public final class Inventory {
             case "maps" -> maps();
             case "queues" -> queues();
             case "services" -> services();
-            case "features" -> features();
             case "regions" -> regions();
             case "agreements" -> agreements();
             case "voters" ->
                 voters(group.status()).stream().map(node -> new Item(String.valueOf(node.get("name")), () -> node));
-            case "standby" -> standbyServices();
             default -> throw new IllegalArgumentException("there is no list '" + list + "': use one of " + LISTS);
         };
     }
@@ -179,7 +170,7 @@ public final class Inventory {
     private Stream<Map.Entry<LockedKeys, List<LockInfo>>> requests(Predicate<String> tables) {
         Map<LockedKeys, List<LockInfo>> requests = new LinkedHashMap<>();
         Map<String, Boolean> isListed = new HashMap<>();
-        for (LockInfo lock : linearizable(Database::locks)) {
+        for (LockInfo lock : linearizable(group, Database::locks)) {
             for (LockRequest.Scope scope : lock.scopes()) {
                 if (isListed.computeIfAbsent(scope.table(), tables.and(isReadable)::test)) {
                     requests.computeIfAbsent(new LockedKeys(scope.table(), scope.range()), keys -> new ArrayList<>())
@@ -240,7 +231,7 @@ public final class Inventory {
     }
 
     private Stream<Item> services() {
-        return model(Services.class, "services").list().values().stream()
+        return model(group, Services.class, "services").list().values().stream()
                 .map(service -> new Item(
                         service.name(),
                         () -> Map.of(
@@ -258,39 +249,15 @@ public final class Inventory {
                 .toList();
     }
 
-    /** Omits the documents, because their configurations may contain passwords. */
-    private Stream<Item> features() {
-        Features features = model(Features.class, "features");
-        return features.installed().features().stream()
-                .map(feature -> new Item(
-                        feature.name(),
-                        () -> Map.of(
-                                "version", feature.version(),
-                                "bundles", feature.bundles().size(),
-                                "members", selected(feature, features.members(), true),
-                                "failed", selected(feature, features.members(), false))));
-    }
-
-    private List<String> selected(FeatureDefinition feature, List<MemberStatus> reports, boolean isRunning) {
-        return group.status().view().stream()
-                .flatMap(view -> view.members().stream())
-                .filter(feature::selects)
-                .filter(member -> reports.stream()
-                        .anyMatch(report -> report.member().equals(member.id())
-                                && report.problem().isEmpty() == isRunning))
-                .map(Member::name)
-                .toList();
-    }
-
     private Stream<Item> regions() {
-        return model(Memory.class, "memory").regions().values().stream()
+        return model(group, Memory.class, "memory").regions().values().stream()
                 .map(region -> new Item(
                         region.name(),
                         () -> Map.of("bytes", region.sizeBytes(), "allocatedBytes", region.allocatedBytes())));
     }
 
     private Stream<Item> agreements() {
-        return model(Equilibrium.class, "equilibrium").agreements().values().stream()
+        return model(group, Equilibrium.class, "equilibrium").agreements().values().stream()
                 .map(agreement -> new Item(agreement.name(), () -> agreement(agreement)));
     }
 
@@ -315,90 +282,36 @@ public final class Inventory {
         return facts;
     }
 
-    private Stream<Item> standbyServices() {
-        try (DatabaseSnapshot snapshot = linearizable(Database::linearizableSnapshot)) {
-            return standbyServices(snapshot).entrySet().stream().map(each -> new Item(each.getKey(), each::getValue));
-        }
-    }
-
-    /**
-     * The items of the list {@code standby} by name, as this node last knew them. None if it has no database now. Does
-     * not block.
-     */
-    public Map<String, Map<String, Object>> localStandbyServices() {
-        try (DatabaseSnapshot snapshot = database().snapshot()) {
-            return standbyServices(snapshot);
-        } catch (ConsortException | IllegalArgumentException e) {
-            return Map.of();
-        }
-    }
-
-    private Map<String, Map<String, Object>> standbyServices(DatabaseSnapshot snapshot) {
-        Map<String, Map<String, Object>> services = new TreeMap<>();
-        if (hasTable(snapshot, STANDBY)) {
-            standbyRows(snapshot, "holder/")
-                    .forEach((name, row) -> services.put(
-                            name,
-                            standbyService(field(row, "holder"), standbyRows(snapshot, "candidate/" + name + "/"))));
-        }
-        return services;
-    }
-
-    private static Map<String, String> standbyRows(DatabaseSnapshot snapshot, String prefix) {
-        Map<String, String> rows = new TreeMap<>();
-        snapshot.scan(STANDBY, KeyRange.prefix(prefix), Integer.MAX_VALUE)
-                .forEach(row -> rows.put(row.key().toString().substring(prefix.length()), row.text()));
-        return rows;
-    }
-
-    private static Map<String, Object> standbyService(String holder, Map<String, String> candidates) {
-        String state = field(candidates.getOrDefault(holder, ""), "state");
-        boolean isHeld = state.matches("starting|active|stopping");
-        Map<String, List<String>> byState = candidates.keySet().stream()
-                .collect(Collectors.groupingBy(name -> field(candidates.getOrDefault(name, ""), "state")));
-        return Map.of(
-                "state",
-                isHeld ? state : "down",
-                "holder",
-                isHeld ? holder : "",
-                "ready",
-                byState.getOrDefault("ready", List.of()),
-                "failed",
-                byState.getOrDefault("failed", List.of()));
-    }
-
-    /**
-     * A field of a flat JSON object, or an empty string. Names and states have no escapes, so applications need no
-     * parser for this.
-     */
-    private static String field(String json, String name) {
-        Matcher value = Pattern.compile("\"" + name + "\": ?\"([^\"]*)\"").matcher(json);
-        return value.find() ? value.group(1) : "";
-    }
-
     private boolean hasTable(DatabaseSnapshot snapshot, String name) {
         TableInfo table = database().tables().get(name);
         return table != null && table.revision() <= snapshot.revision() && isReadable.test(name);
     }
 
-    private <T> T linearizable(Function<Database, CompletableFuture<T>> read) {
+    /** Waits for a read of the database. Throws {@link NotExecutedException} at once if the group is blocked. */
+    public static <T> T linearizable(Group group, Function<Database, CompletableFuture<T>> read) {
         if (group.state() == Group.State.BLOCKED) {
             throw new NotExecutedException(
                     Outcome.Reason.BLOCKED, "this node can't know the leaders and holders while its group is blocked");
         }
-        return Blocking.join(Outcome.of(read.apply(database()))).orThrow();
+        return Blocking.join(Outcome.of(read.apply(model(group, Database.class, "database"))))
+                .orThrow();
     }
 
     private Database database() {
-        return model(Database.class, "database");
+        return model(group, Database.class, "database");
     }
 
     /** Outside the group, a model would seem to be empty. */
-    private <T> T model(Class<T> type, String name) {
+    private static void requireMember(Group group) {
         Group.State state = group.state();
         if (state == Group.State.JOINING || state == Group.State.LEFT) {
             throw new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group: ask a member");
         }
+    }
+
+    /** Returns the model that a list needs. Throws {@link IllegalArgumentException} if the group does not have it. */
+    public static <T> T model(Group group, Class<T> type, String name) {
+        requireMember(group);
         try {
             return group.get(type);
         } catch (IllegalArgumentException e) {

@@ -1,9 +1,9 @@
 package org.consort.monitoring;
 
 import java.util.List;
-import org.consort.Statistics;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.consort.Statistics;
 
 /**
  * A metric and the source of its values.
@@ -57,11 +57,14 @@ public record Metric(Kind kind, String name, String key, double scale, String he
      * @throws java.util.NoSuchElementException if the sample has no such histogram
      */
     public SortedMap<Double, Long> buckets(StatisticsSample sample) {
-        Statistics.Histogram histogram = sample.values().histogram(key + ".histogram").orElseThrow();
+        Statistics.Histogram histogram =
+                sample.values().histogram(key + ".histogram").orElseThrow();
         List<Long> bounds = histogram.bounds();
         SortedMap<Double, Long> buckets = new TreeMap<>();
         for (int i = 0; i < bounds.size(); i++) {
-            buckets.put(histogram.unit().toMicros(bounds.get(i)) / 1e6, histogram.counts().get(i));
+            buckets.put(
+                    histogram.unit().toMicros(bounds.get(i)) / 1e6,
+                    histogram.counts().get(i));
         }
         buckets.put(Double.POSITIVE_INFINITY, histogram.counts().get(bounds.size()));
         return buckets;

@@ -5,14 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.NotExecutedException;
-import org.consort.database.Database;
-import org.consort.database.Key;
 import org.consort.equilibrium.Average;
 import org.consort.equilibrium.Equilibrium;
 import org.consort.equilibrium.MaxMap;
@@ -79,33 +76,6 @@ class InventoryTest {
     }
 
     @Test
-    void a_standby_service_is_down_unless_its_holder_runs_it() {
-        assertEquals("[]", items("standby"));
-        Database database = consort.group("b").get(Database.class);
-        database.create("objects.standby").join();
-        Map.of(
-                        "holder/db",
-                        "{'holder':'x'}",
-                        "candidate/db/x",
-                        "{'failure':'\\'state\\':\\'active\\'','state':'failed'}",
-                        "holder/db2",
-                        "{'holder':'y'}",
-                        "candidate/db2/x",
-                        "{'state':'ready'}",
-                        "candidate/db2/y",
-                        "{'state':'active'}")
-                .forEach((key, json) -> database.put(
-                                "objects.standby",
-                                Key.of(key),
-                                json.replace('\'', '"').getBytes(StandardCharsets.UTF_8))
-                        .join());
-
-        assertEquals(
-                "[{name=db, failed=[x], holder=, ready=[], state=down}, {name=db2, failed=[], holder=y, ready=[x], state=active}]",
-                items("standby"));
-    }
-
-    @Test
     void a_withdrawn_replica_is_no_longer_listed() throws Exception {
         Services b = consort.group("b").get(Services.class);
         Services c = consort.group("c").get(Services.class);
@@ -145,15 +115,6 @@ class InventoryTest {
                 "[{name=clock, detail=, kind=midpoint, state=empty},"
                         + " {name=load, detail=, kind=average, state=settled, value=0.5},"
                         + " {name=read, detail=, kind=max-map, size=2, state=settled}]");
-    }
-
-    @Test
-    void a_list_names_the_model_that_the_group_lacks() {
-        assertEquals(
-                "this list needs the model 'features', which group "
-                        + consort.group("a").name() + " does not have. To add it, see docs/guide/extending.md",
-                assertThrows(IllegalArgumentException.class, () -> items("features"))
-                        .getMessage());
     }
 
     @Test

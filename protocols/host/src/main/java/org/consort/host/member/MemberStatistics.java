@@ -1,13 +1,12 @@
 package org.consort.host.member;
 
-import org.consort.Statistics;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.host.base.metrics.GroupCounters.Count;
 import org.consort.host.base.metrics.LatencyHistogram;

@@ -1,6 +1,9 @@
 package org.consort.launcher.cli;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.stream.Stream;
 import org.consort.commands.CommandCatalogue;
 import org.consort.commands.CommandLine;
@@ -23,7 +26,7 @@ final class Help {
         Run a container in the foreground
 
         stop [--force] [--home DIR]
-        Hand the node's jobs and standby services over, and stop the container
+        Hand the node's work over to other nodes, and stop the container
         The hand-over takes at most 90 s by default. --force skips it, and kills the container after 20 s.
 
         status [--wait DURATION] [--local] [--json] [--watch] [--home DIR]
@@ -60,10 +63,6 @@ final class Help {
         Start a group of three for experiments, with homes in ./sandbox
         Run the command again to restart members that have stopped.
 
-        etcd [start|status|stop] [--ports 2379,22379,32379] [--transport tcp|aeron] [--folder DIR] [--wait DURATION]
-        Start nodes that serve etcd clients, with homes in ./etcd
-        Run the command again to restart nodes that have stopped.
-
         demo [--members N] [--transport tcp|aeron] [--input FILE] [--rate LINES] [--form-within DURATION] [--folder DIR] [--ratis] [--keep-running] [--plain]
         Send a text through a group while killing and pausing members
         At the end, every member must have the same history and every line exactly once. Otherwise the exit code is 1.
@@ -79,18 +78,6 @@ final class Help {
         example control|database|equilibrium|memory
         Run the example of a model's guide in three processes
         It prints their IDs. If you kill one, a replacement continues its work.
-
-        standby SERVICE [--address ADDRESS/PREFIX] [--device DEVICE] [--check COMMAND] [--fence COMMAND] [--name NAME] [--lease DURATION] [--start-timeout DURATION] [--check-timeout DURATION] [--stop-timeout DURATION] [--group GROUP] [--home DIR] [--at HOST:PORT] [--token FILE] -- PROGRAM...
-        Run a daemon on exactly one of the machines that run this command
-        The program must stay in the foreground. SIGHUP and SIGUSR1 are passed to it. See docs/guide/standby.md.
-          --address        an IPv4 or IPv6 address on --device that moves with the daemon; needs root
-          --check          succeeds while the daemon works; runs every second
-          --fence          powers off $CONSORT_PREVIOUS, a holder that has not confirmed its stop
-          --name           of this candidate (the node's name)
-          --lease          how long the others wait for a silent holder, 6s to 15s (6s)
-          --start-timeout  for the fence, and for the first successful check (60s)
-          --check-timeout  how long checks may fail or hang (5s)
-          --stop-timeout   between SIGTERM and SIGKILL (10s)
 
         prepare
         Create a class archive for this Java version, so that containers start faster
@@ -131,15 +118,57 @@ final class Help {
         }
         complete -o default -F _consort consort""";
 
-    private Help() {}
+    private final List<Tool> tools;
+    private final CommandCatalogue catalogue;
+
+    private Help(List<Tool> tools, CommandCatalogue catalogue) {
+        this.tools = tools;
+        this.catalogue = catalogue;
+    }
+
+    /** Knows the commands of all jars on the class path. */
+    static Help installed() {
+        return new Help(
+                ServiceLoader.load(Tool.class).stream()
+                        .map(ServiceLoader.Provider::get)
+                        .sorted(Comparator.comparing(Tool::help))
+                        .toList(),
+                CommandCatalogue.onClassPath());
+    }
+
+    /** Knows this command if it is installed. Searching the class path takes time, so the core's commands avoid it. */
+    static Help forCommand(String verb) {
+        Help core = new Help(List.of(), CommandCatalogue.CORE);
+        boolean isComplete =
+                !verb.matches("help|completion|inventory") && core.verbs().contains(verb);
+        return isComplete ? core : installed();
+    }
+
+    /** The same, with other commands for groups. */
+    Help with(CommandCatalogue other) {
+        return new Help(tools, other);
+    }
+
+    CommandCatalogue catalogue() {
+        return catalogue;
+    }
+
+    Optional<Tool> tool(String verb) {
+        return tools.stream().filter(tool -> name(tool.help()).equals(verb)).findFirst();
+    }
+
+    /** The commands that run in the launcher: its own, and those of the tools. */
+    List<String> entries() {
+        return Stream.concat(COMMANDS.stream(), tools.stream().map(Tool::help)).toList();
+    }
 
     /** The usage of one of the launcher's own commands; otherwise empty. */
     static String usage(String verb) {
-        return entry(verb).split("\n", 2)[0];
+        return entry(COMMANDS, verb).split("\n", 2)[0];
     }
 
-    private static String entry(String verb) {
-        for (String entry : COMMANDS) {
+    private static String entry(List<String> entries, String verb) {
+        for (String entry : entries) {
             if (name(entry).equals(verb)) {
                 return entry;
             }
@@ -147,36 +176,37 @@ final class Help {
         return "";
     }
 
-    private static String name(String entry) {
+    static String name(String entry) {
         return entry.replace('\n', ' ').split(" ", 2)[0];
     }
 
-    static List<String> verbs() {
-        return Stream.concat(COMMANDS.stream().map(Help::name), CommandCatalogue.verbs().stream())
+    List<String> verbs() {
+        return Stream.concat(entries().stream().map(Help::name), catalogue.verbs().stream())
                 .distinct()
                 .toList();
     }
 
-    static String overview() {
+    String overview() {
         StringBuilder text = new StringBuilder("usage: consort COMMAND [...]\n\n");
-        COMMANDS.forEach(entry -> text.append(
-                "  " + name(entry) + " ".repeat(12 - name(entry).length()) + entry.split("\n", -1)[1] + "\n"));
-        return text + "\nFor the groups of a running node, also in its shell:\n\n" + CommandCatalogue.overview() + "\n"
+        entries()
+                .forEach(entry -> text.append("  " + name(entry)
+                        + " ".repeat(Math.max(1, 12 - name(entry).length())) + entry.split("\n", -1)[1] + "\n"));
+        return text + "\nFor the groups of a running node, also in its shell:\n\n" + catalogue.overview() + "\n"
                 + HOME_HELP;
     }
 
-    static String of(String verb) {
-        String requests =
-                CommandCatalogue.of(verb).isEmpty() ? "" : CommandCatalogue.help("consort ", verb) + NODE_HELP;
-        return entry(verb).isEmpty()
+    String of(String verb) {
+        String entry = entry(entries(), verb);
+        String requests = catalogue.of(verb).isEmpty() ? "" : catalogue.help("consort ", verb) + NODE_HELP;
+        return entry.isEmpty()
                 ? requests
-                : "usage: consort " + entry(verb).replaceFirst("\n(.*)", "\n\n$1.") + "\n"
+                : "usage: consort " + entry.replaceFirst("\n(.*)", "\n\n$1.") + "\n"
                         + (requests.isEmpty() ? "" : "\n" + requests)
-                        + (usage(verb).contains("--home") ? "\n" + HOME_HELP : "");
+                        + (entry.lines().findFirst().orElseThrow().contains("--home") ? "\n" + HOME_HELP : "");
     }
 
     /** Returns the script for a shell, or the words that this script asks for. */
-    static List<String> completion(List<String> words) {
+    List<String> completion(List<String> words) {
         String verb = words.size() > 1 ? words.get(1) : "";
         return switch (words.isEmpty() ? "" : words.get(0)) {
             case "bash" -> List.of(BASH);
@@ -188,9 +218,10 @@ final class Help {
             case "commands" -> verbs();
             case "options" -> List.copyOf(CommandLine.options(of(verb)).keySet());
             case "subcommands" ->
-                CommandCatalogue.verbs().contains(verb)
-                        ? CommandCatalogue.subcommands(verb)
-                        : List.of(usage(verb)
+                catalogue.verbs().contains(verb)
+                        ? catalogue.subcommands(verb)
+                        : List.of(entry(entries(), verb)
+                                .split("\n", 2)[0]
                                 .replaceFirst("\\w+ ?\\[?([a-z|]*).*", "$1")
                                 .split("\\|"));
             default -> throw new IllegalArgumentException("'completion' requires bash or zsh");

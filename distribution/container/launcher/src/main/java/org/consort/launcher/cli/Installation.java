@@ -29,8 +29,8 @@ final class Installation implements Closeable {
     private static final Set<String> KEPT = Set.of("etc", "deploy", "data", "log", "run", "cache", "secrets");
 
     /** Anything else may be the operator's, such as a key store. */
-    private static final Set<String> REPLACED =
-            Set.of("bin", "bundles", "lib", "webconsole", "demo", "deployment", "docs", "CHANGELOG.md", "LICENSE");
+    private static final Set<String> REPLACED = Set.of(
+            "bin", "bundles", "lib", "webconsole", "demo", "examples", "deployment", "docs", "CHANGELOG.md", "LICENSE");
 
     private final Path base;
     private final Optional<Path> link;

@@ -1,7 +1,6 @@
 package org.consort.launcher.cli;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,31 +44,31 @@ public final class Main {
                 : Map.of("--version", "version", "--help", "help", "-h", "help")
                         .getOrDefault(words.get(0), words.get(0));
         List<String> rest = words.subList(Math.min(1, words.size()), words.size());
-        String usage = verb.equals("standby") && !isCandidate(rest) ? "" : Help.usage(verb);
+        Help help = Help.forCommand(verb);
+        Optional<Tool> tool = help.tool(verb).filter(each -> each.accepts(rest));
+        String usage = tool.map(Tool::usage).orElse(Help.usage(verb));
         try {
-            if (usage.isEmpty() && !CommandCatalogue.verbs().contains(verb)) {
-                throw new CommandException(
-                        CommandException.ERROR,
-                        CommandLine.unknown("command", verb, Help.verbs()).getMessage()
-                                + ". 'consort help' lists all commands");
-            } else if (verb.equals("shell")) {
-                return shell(rest);
-            } else if (CommandRunner.wantsHelp(verb, rest, Help.NODE_OPTIONS)) {
+            if (usage.isEmpty() && !help.catalogue().has(words)) {
+                help = withCommandsOfNode(help, words);
+            }
+            if (verb.equals("shell")) {
+                return shell(help, rest);
+            } else if (CommandRunner.wantsHelp(help.catalogue(), verb, rest, Help.NODE_OPTIONS)) {
                 // The script executes the output of 'run'.
-                System.out.print(verb.equals("run") ? "printf %s " + Lifecycle.quote(Help.of(verb)) : Help.of(verb));
+                System.out.print(verb.equals("run") ? "printf %s " + Lifecycle.quote(help.of(verb)) : help.of(verb));
                 return 0;
-            } else if (usage.startsWith("standby")) {
-                return standby(usage, rest);
+            } else if (tool.isPresent()) {
+                return tool.get().run(BASE, rest);
             }
             return usage.isEmpty()
-                    ? request(new CommandRunner(words, Help.NODE_OPTIONS))
-                    : dispatch(verb, new CommandLine(usage, rest));
+                    ? request(new CommandRunner(help.catalogue(), words, Help.NODE_OPTIONS))
+                    : dispatch(help, verb, new CommandLine(usage, rest));
         } catch (CommandException e) {
             return e.report(System.err);
         } catch (IllegalArgumentException e) {
             System.err.println("consort: " + e.getMessage() + "; see 'consort " + verb + " --help'");
             // For the others, code 2 would mean that the container is running.
-            return usage.isEmpty() || verb.matches("backup|restore|log|doctor|sandbox|etcd|standby")
+            return usage.isEmpty() || tool.isPresent() || verb.matches("backup|restore|log|doctor|sandbox")
                     ? CommandException.ERROR
                     : CommandException.FAILED;
         } catch (IOException e) {
@@ -79,7 +78,47 @@ public final class Main {
         }
     }
 
-    private static int dispatch(String verb, CommandLine line)
+    /**
+     * The node may have commands that are not on the class path, for example those of a bundle in its {@code deploy/}.
+     */
+    private static Help withCommandsOfNode(Help installed, List<String> words) {
+        String verb = words.get(0);
+        boolean isKnownVerb = installed.verbs().contains(verb);
+        if (isKnownVerb && !verb.equals("inventory")) {
+            return installed;
+        }
+        String advice = ". 'consort help' lists all commands";
+        try {
+            CommandLine line = new CommandLine(Help.NODE_OPTIONS, select(words, "--home|--at|--token", true));
+            CommandCatalogue offered = CommandCatalogue.at(endpoint(line));
+            if (offered.verbs().contains(verb)) {
+                return installed.with(offered);
+            }
+        } catch (IOException e) {
+            advice += ", except for those that only the node has: " + e.getMessage();
+        }
+        if (isKnownVerb) {
+            return installed;
+        }
+        throw new CommandException(
+                CommandException.ERROR,
+                CommandLine.unknown("command", verb, installed.verbs()).getMessage() + advice);
+    }
+
+    /** The words that are options with these names or their values, or else all other words. */
+    private static List<String> select(List<String> words, String options, boolean wantsOptions) {
+        List<String> selected = new ArrayList<>();
+        String previous = "";
+        for (String word : words) {
+            if ((previous.matches(options) || word.matches("(" + options + ")(=.*)?")) == wantsOptions) {
+                selected.add(word);
+            }
+            previous = word;
+        }
+        return selected;
+    }
+
+    private static int dispatch(Help help, String verb, CommandLine line)
             throws IOException, InterruptedException, ReflectiveOperationException {
         Path home = home(line);
         Lifecycle container = new Lifecycle(BASE, home);
@@ -96,7 +135,7 @@ public final class Main {
             }
             case "example" -> ExampleRun.run(operands);
             case "prepare" -> Lifecycle.archiveClasses(BASE);
-            case "completion" -> Help.completion(operands).forEach(System.out::println);
+            case "completion" -> help.completion(operands).forEach(System.out::println);
             case "version" ->
                 System.out.println("consort " + Main.class.getPackage().getImplementationVersion());
             default -> {
@@ -106,20 +145,20 @@ public final class Main {
                     case "status" -> container.status(line);
                     case "backup", "restore", "log" -> BackupCommands.run(verb, line, home);
                     case "doctor" -> Doctor.run(home.normalize());
-                    case "sandbox", "etcd" -> new Sandbox(BASE, verb, line).run();
+                    case "sandbox" -> new Sandbox(BASE, verb, line, Optional.empty()).run();
                     case "demo" -> demo(line);
-                    default -> help(operands);
+                    default -> help(help, operands);
                 };
             }
         }
         return 0;
     }
 
-    private static int help(List<String> operands) {
-        if (!operands.isEmpty() && !Help.verbs().contains(operands.get(0))) {
-            throw CommandLine.unknown("command", operands.get(0), Help.verbs());
+    private static int help(Help help, List<String> operands) {
+        if (!operands.isEmpty() && !help.verbs().contains(operands.get(0))) {
+            throw CommandLine.unknown("command", operands.get(0), help.verbs());
         }
-        System.out.print(operands.isEmpty() ? Help.overview() : Help.of(operands.get(0)));
+        System.out.print(operands.isEmpty() ? help.overview() : help.of(operands.get(0)));
         return 0;
     }
 
@@ -132,16 +171,11 @@ public final class Main {
     }
 
     /** All words but {@code --home DIR} are for the container's shell. */
-    private static int shell(List<String> words) throws IOException {
-        List<String> own = new ArrayList<>();
-        List<String> command = new ArrayList<>();
-        String previous = "";
-        for (String word : words) {
-            (previous.equals("--home") || word.matches("--home(=.*)?") ? own : command).add(word);
-            previous = word;
-        }
+    private static int shell(Help help, List<String> words) throws IOException {
+        List<String> own = select(words, "--home", true);
+        List<String> command = select(words, "--home", false);
         if (command.size() == 1 && CommandLine.wantsHelp(command)) {
-            return help(List.of("shell"));
+            return help(help, List.of("shell"));
         }
         return new Lifecycle(BASE, home(new CommandLine(Help.usage("shell"), own)))
                 .socket()
@@ -157,7 +191,8 @@ public final class Main {
         return runner.line().has(WatchOption.OPTION) ? WatchOption.until(Terminal.find(), task) : task.run();
     }
 
-    private static Endpoint endpoint(CommandLine line) throws IOException {
+    /** The node that the options {@code --home}, {@code --at} and {@code --token} select. */
+    public static Endpoint endpoint(CommandLine line) throws IOException {
         Optional<String> tokens = line.value("--token");
         if (line.has("--at")) {
             return new ApiClient(
@@ -174,38 +209,6 @@ public final class Main {
                         .orElseThrow(() -> new IOException(
                                 home + " belongs to another user, and has no HTTP API: run the command as that user"))
                 : new AdminSocket(home);
-    }
-
-    /** Whether the words after {@code standby} start a candidate. The other forms are requests to a node. */
-    private static boolean isCandidate(List<String> words) {
-        return !words.isEmpty()
-                && !CommandCatalogue.subcommands("standby").contains(words.get(0))
-                && (words.contains("--") || !words.get(0).startsWith("-"));
-    }
-
-    /** The candidate is an optional jar. */
-    private static int standby(String usage, List<String> words) throws IOException, ReflectiveOperationException {
-        // A mistyped subcommand, or a check without its quotes, must not start a program.
-        List<String> own = words.subList(0, Math.max(0, words.indexOf("--")));
-        if (new CommandLine(usage, own).operands(1).isEmpty()) {
-            throw new IllegalArgumentException("expected 'list', 'move SERVICE', or 'SERVICE -- PROGRAM'");
-        }
-        CommandLine line = new CommandLine(usage, words);
-        try {
-            Class.forName("org.consort.standby.Candidate")
-                    .getMethod("run", Endpoint.class, CommandLine.class)
-                    .invoke(null, endpoint(line), line);
-            return 0;
-        } catch (ClassNotFoundException e) {
-            throw new IOException("this command needs lib/consort-standby.jar: copy it from the distribution", e);
-        } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof IOException failure) {
-                throw failure;
-            } else if (e.getCause() instanceof RuntimeException failure) {
-                throw failure;
-            }
-            throw e;
-        }
     }
 
     /** The demo is a jar of its own, because it is also a bundle. */

@@ -13,26 +13,28 @@ import org.consort.launcher.client.HandOver;
 import org.consort.launcher.client.HomeFolders;
 import org.consort.launcher.client.TrustedPaths;
 
-/** Implements {@code consort sandbox} and {@code consort etcd}: starts, shows and stops a group on this machine. */
+/** Implements {@code consort sandbox}: starts, shows and stops a group on this machine. */
 public final class Sandbox {
 
     private static final int OK = 0;
 
     private static final int DEFAULT_MEMBERS = 3;
-    static final int MOST_MEMBERS = 9;
+    /** The largest sandbox. */
+    public static final int MOST_MEMBERS = 9;
+
     private static final int STOP_SECONDS = 20;
     private static final int DEFAULT_WAIT_SECONDS = 60;
 
     private final Path base;
-    private final boolean servesEtcd;
+    private final Optional<FrontEnd.Factory> frontEnds;
     private final Path folder;
     private final SandboxReport report;
     private final CommandLine line;
 
     /** The name is that of the command. */
-    public Sandbox(Path base, String name, CommandLine line) {
+    public Sandbox(Path base, String name, CommandLine line, Optional<FrontEnd.Factory> frontEnds) {
         this.base = base;
-        this.servesEtcd = name.equals("etcd");
+        this.frontEnds = frontEnds;
         this.line = line;
         this.folder = Path.of(line.value("--folder").orElse(name));
         this.report = new SandboxReport(System.getProperty("consort.command", "consort"), name, folder);
@@ -63,15 +65,15 @@ public final class Sandbox {
     }
 
     private int start() throws IOException {
-        Optional<EtcdPorts> etcd =
-                servesEtcd ? Optional.of(EtcdPorts.of(line.value("--ports"), members())) : Optional.empty();
+        Optional<FrontEnd> frontEnd =
+                frontEnds.isPresent() ? Optional.of(frontEnds.get().create(members())) : Optional.empty();
         boolean isNew = members().isEmpty();
         Duration wait = line.startupWait(DEFAULT_WAIT_SECONDS);
-        List<SandboxMember> sandboxMembers = createMembers(etcd);
+        List<SandboxMember> sandboxMembers = createMembers(frontEnd);
         MemberLauncher launcher = new MemberLauncher(base, sandboxMembers);
         if (!launcher.isNeeded()) {
-            if (etcd.isPresent()) {
-                etcd.get().await(wait);
+            if (frontEnd.isPresent()) {
+                frontEnd.get().await(wait);
             }
             System.out.println("the sandbox is already running:");
             return report.status(sandboxMembers);
@@ -79,13 +81,13 @@ public final class Sandbox {
         long began = System.nanoTime();
         System.out.println("starting " + launcher.names() + " in " + folder + " ...");
         launcher.run(wait);
-        if (etcd.isPresent()) {
-            etcd.get().await(wait);
+        if (frontEnd.isPresent()) {
+            frontEnd.get().await(wait);
         }
         System.out.printf(
                 "a group of %d formed in %.1f s%n%n", sandboxMembers.size(), (System.nanoTime() - began) / 1e9);
-        report.welcome(sandboxMembers, etcd);
-        if (isNew && !servesEtcd && System.console() != null) {
+        report.welcome(sandboxMembers, frontEnd);
+        if (isNew && frontEnd.isEmpty() && System.console() != null) {
             Browser.at(System.getenv(), System.getProperty("os.name", ""))
                     .ifPresent(browser -> browser.open(sandboxMembers.get(0)));
         }
@@ -93,28 +95,28 @@ public final class Sandbox {
     }
 
     /** Creates the homes that do not exist yet. */
-    private List<SandboxMember> createMembers(Optional<EtcdPorts> etcd) throws IOException {
+    private List<SandboxMember> createMembers(Optional<FrontEnd> frontEnd) throws IOException {
         String transport = line.value("--transport").orElse("tcp");
         if (!SandboxMember.TRANSPORTS.contains(transport)) {
             throw new IllegalArgumentException("--transport must be tcp or aeron, not '" + transport + "'");
         }
         int there = members().size();
-        int members = etcd.map(each -> each.ports().size())
+        int members = frontEnd.map(each -> each.ports().size())
                 .or(() -> line.number("--members", 1, MOST_MEMBERS))
                 .orElse(there == 0 ? DEFAULT_MEMBERS : there);
         List<SandboxMember> all = IntStream.range(0, Math.max(members, there))
                 .mapToObj(number -> String.valueOf((char) ('a' + number)))
                 .map(name -> new SandboxMember(name, folder.toAbsolutePath().resolve(name)))
                 .toList();
-        if (etcd.isPresent()) {
-            etcd.get().checkFree(all);
+        if (frontEnd.isPresent()) {
+            frontEnd.get().checkFree(all);
         }
         Optional<SandboxSecret> secret = SandboxSecret.of(all.get(0));
         for (SandboxMember member : all) {
             boolean isNew = !member.etc().exists();
             member.create(base, transport, secret);
-            if (isNew && etcd.isPresent()) {
-                etcd.get().configure(member, all);
+            if (isNew && frontEnd.isPresent()) {
+                frontEnd.get().configure(member, all);
             } else if (isNew) {
                 member.addSpareTransport();
             }
@@ -140,7 +142,7 @@ public final class Sandbox {
                 running.isEmpty()
                         ? "no sandbox is running in " + folder
                         : "stopped; homes and logs are in " + folder
-                                + (servesEtcd ? ", and so are the keys" : ", which you may delete"));
+                                + (frontEnds.isPresent() ? ", and so is the data" : ", which you may delete"));
         return OK;
     }
 }

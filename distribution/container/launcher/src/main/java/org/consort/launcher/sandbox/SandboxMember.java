@@ -21,7 +21,7 @@ import org.consort.launcher.client.HomeFolders;
  * @param name of the node and of its folder
  * @param home its folder
  */
-record SandboxMember(String name, Path home) {
+public record SandboxMember(String name, Path home) {
 
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
@@ -39,14 +39,18 @@ record SandboxMember(String name, Path home) {
 
     static final List<String> TRANSPORTS = List.of("tcp", "aeron");
     static final String GROUP = "main";
-    static final String GROUP_FILE = "org.consort.group-" + GROUP;
+    /** The PID of the group's file. */
+    public static final String GROUP_FILE = "org.consort.group-" + GROUP;
+
     private static final String HTTP_FILE = "org.consort.http";
 
-    EtcFolder etc() {
+    /** Its configuration files. */
+    public EtcFolder etc() {
         return new EtcFolder(home);
     }
 
-    Optional<ProcessHandle> process() throws IOException {
+    /** Its container, if that is running. */
+    public Optional<ProcessHandle> process() throws IOException {
         return ContainerProcess.in(home);
     }
 

@@ -16,7 +16,7 @@ import org.consort.commands.TextTable;
 record SandboxReport(String command, String name, Path folder) {
 
     /** After a start: lists the members with their addresses, and suggests commands. */
-    void welcome(List<SandboxMember> members, Optional<EtcdPorts> etcd) throws IOException {
+    void welcome(List<SandboxMember> members, Optional<FrontEnd> frontEnd) throws IOException {
         TextTable table = new TextTable(List.of("node", "home", "address", "console"));
         for (SandboxMember member : members) {
             table.row(List.of(
@@ -26,9 +26,9 @@ record SandboxReport(String command, String name, Path folder) {
         SandboxMember first = members.get(0);
         SandboxMember last = members.get(members.size() - 1);
         System.out.println();
-        if (etcd.isPresent()) {
+        if (frontEnd.isPresent()) {
             System.out.println("try:");
-            etcd.get().examples().forEach(example -> System.out.println("  " + example));
+            frontEnd.get().examples().forEach(example -> System.out.println("  " + example));
         } else {
             System.out.println("open a console in a browser, and try:");
             System.out.println("  " + command + " group members --home " + place(first));

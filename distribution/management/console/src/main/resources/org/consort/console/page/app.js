@@ -3,7 +3,6 @@
 import { byId, h, setText, tabs } from "./dom.js";
 import { Feed, problem } from "./feed.js";
 import { Figure } from "./figure.js";
-import { Jobs } from "./jobs.js";
 import { Inventory } from "./inventory.js";
 import { Table, consoleOf, linkTo } from "./members.js";
 import { Plot } from "./plot.js";
@@ -50,13 +49,15 @@ class Page {
     note: ({ delivery }) => (delivery.p99Micros ? `Messages from this node: median ${micros(delivery.medianMicros)}, p99 ${micros(delivery.p99Micros)}` : ""),
   });
 
-  constructor(group) {
+  constructor(group, extensions) {
     this.log.group = group;
     this.log.find.value = asked().get("find") ?? "";
     this.feed = new Feed(group, (pulse) => this.show(pulse), (text) => this.trouble(text));
-    this.inventory = new Inventory(byId("inventory"), group, asked(), setParameter);
+    this.inventory = new Inventory(byId("inventory"), group, extensions.flatMap(({ lists }) => lists), asked(), setParameter);
     this.tabs();
-    new Jobs(byId("jobs"), group);
+    for (const { name } of extensions.filter(({ consoleScript }) => consoleScript)) {
+      import(`./extension-${name}.js`).then((script) => script.default(document.querySelector("main"), group));
+    }
   }
 
   show({ before, rates, group, events }) {
@@ -129,14 +130,15 @@ function theme() {
   apply();
 }
 
-async function load() {
-  let groups = [];
+// The node's "groups" or its "extensions".
+async function load(what) {
+  let items = [];
   const why = await problem(async () => {
-    const answer = await fetch("/v1/groups");
-    groups = answer.ok ? (await answer.clone().json()).groups : [];
+    const answer = await fetch(`/v1/${what}`);
+    items = answer.ok ? (await answer.clone().json())[what] : [];
     return answer;
   });
-  return { groups, why };
+  return { [what]: items, why };
 }
 
 // The groups of this node, each with its state if that is abnormal.
@@ -154,8 +156,10 @@ function choice(groups, chosen) {
 
 async function begin() {
   theme();
-  const { groups, why } = await load();
-  if (groups.length === 0) {
+  const answers = await Promise.all([load("groups"), load("extensions")]);
+  const [{ groups }, { extensions }] = answers;
+  const why = answers.find((answer) => answer.why)?.why;
+  if (why || groups.length === 0) {
     byId("trouble").hidden = false;
     setText(byId("trouble"), why || "This node is not in any group. ‘consort status’ shows why. Groups are configured in etc/org.consort.group-NAME.cfg.");
     setTimeout(begin, 2000);
@@ -166,12 +170,12 @@ async function begin() {
   const chosen = names.includes(asked().get("group")) ? asked().get("group") : names[0];
   choice(groups, chosen);
   setInterval(async () => {
-    const now = await load();
+    const now = await load("groups");
     if (now.groups.length > 0) {
       choice(now.groups, chosen);
     }
   }, GROUPS_MILLIS);
-  new Page(chosen);
+  new Page(chosen, extensions);
   addEventListener("hashchange", () => (asked().get("group") ?? chosen) !== chosen && location.reload());
 }
 

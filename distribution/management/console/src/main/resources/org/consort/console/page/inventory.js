@@ -9,18 +9,16 @@ const REFRESH_MILLIS = 2000;
 const TYPING_MILLIS = 150;
 const TIMEOUT_MILLIS = 10_000;
 const SIGNIFICANT_DIGITS = 7;
-const NUMBERS = { size: count, bytes, allocatedBytes: bytes, calls: count, bundles: count, value: agreedValue };
+const NUMBERS = { size: count, bytes, allocatedBytes: bytes, calls: count, value: agreedValue };
 const LISTS = {
   elections: { title: "Elections", columns: { leader: "Leader", candidates: "Next in line" }, empty: "No member takes part in an election." },
   locks: { title: "Locks", columns: { holders: "Held by", waiters: "Waiting" }, empty: "No lock is held." },
   maps: { title: "Maps", columns: { size: "Entries", bytes: "Size" }, empty: "There are no maps." },
   queues: { title: "Queues", columns: { size: "Items" }, empty: "No queue has items." },
   services: { title: "Services", columns: { replication: "Replication", replicas: "Replicas", inactive: "Inactive", calls: "Calls" }, empty: "There are no replicated services." },
-  features: { title: "Features", columns: { version: "Version", members: "Runs on", failed: "Failed", bundles: "Bundles" }, empty: "No feature is installed." },
   regions: { title: "Regions", columns: { bytes: "Size", allocatedBytes: "Allocated here" }, empty: "There are no regions of shared memory." },
   agreements: { title: "Agreements", columns: { kind: "Kind", state: "State", value: "Value" }, empty: "No agreement is open." },
   voters: { title: "Voters", columns: { role: "Role", state: "State" }, empty: "No voters are known yet." },
-  standby: { title: "Standby", columns: { state: "State", holder: "Runs on", ready: "Ready", failed: "Failed" }, empty: "There are no standby services." },
 };
 
 // The node sends a number, the size of a map, or neither if nothing was proposed.
@@ -31,9 +29,15 @@ function agreedValue(value, { size }) {
   return value === undefined ? "–" : String(Number.isInteger(value) ? value : Number(value.toPrecision(SIGNIFICANT_DIGITS)));
 }
 
-function cell(item, field) {
-  if (field in NUMBERS) {
-    return h("td", { class: "number" }, NUMBERS[field](item[field], item));
+// A list that an extension has added, in the form of LISTS.
+function extensionList({ name, title, empty, columns }) {
+  const numbers = Object.fromEntries(columns.filter((column) => column.count).map(({ field }) => [field, count]));
+  return [name, { title, empty, numbers, columns: Object.fromEntries(columns.map((column) => [column.field, column.title])) }];
+}
+
+function cell(item, field, numbers) {
+  if (field in numbers) {
+    return h("td", { class: "number" }, numbers[field](item[field], item));
   }
   const text = list([item[field]].flat());
   const styles = { state: text, leader: "leader", failed: "failed" };
@@ -41,9 +45,9 @@ function cell(item, field) {
 }
 
 // A name may contain characters that reverse the direction of the text. They must not affect its neighbours.
-function rows(item, fields) {
+function rows(item, fields, numbers) {
   const name = h("th", { scope: "row" }, h("bdi", {}, item.name), item.table && item.table !== "objects.locks" ? h("small", {}, `in ${item.table}`) : "");
-  const row = h("tr", {}, name, fields.map((field) => cell(item, field)));
+  const row = h("tr", {}, name, fields.map((field) => cell(item, field, numbers)));
   return item.detail ? [row, h("tr", {}, h("td", { class: "detail", colspan: fields.length + 1 }, item.detail))] : [row];
 }
 
@@ -54,7 +58,8 @@ export class Inventory {
   #request = new AbortController();
 
   // The list and the search text come from the URL's parameters, and go to setParameter.
-  constructor(place, group, parameters, setParameter) {
+  constructor(place, group, extensionLists, parameters, setParameter) {
+    this.lists = { ...LISTS, ...Object.fromEntries(extensionLists.map(extensionList)) };
     this.group = group;
     this.search = h("input", { type: "search", placeholder: "Search by name", "aria-label": "Search this list", maxlength: 256, value: parameters.get("search") ?? "" });
     this.search.oninput = () => {
@@ -66,7 +71,7 @@ export class Inventory {
     this.next = h("button", { type: "button", onclick: () => this.#schedule(this.#offset + PAGE_ROWS) }, "Next");
     this.table = h("table");
     const panel = h("div", { role: "tabpanel", id: "inventory-list" }, h("p", { class: "tools" }, this.search, this.status, h("span", { class: "pages" }, this.previous, this.next)), this.table);
-    const buttons = Object.entries(LISTS).map(([value, { title }]) => h("button", { role: "tab", value, "aria-controls": panel.id }, title));
+    const buttons = Object.entries(this.lists).map(([value, { title }]) => h("button", { role: "tab", value, "aria-controls": panel.id }, title));
     place.append(h("div", { role: "tablist", "aria-label": "Lists" }, buttons), panel);
     tabs(place.firstChild, buttons.find((tab) => tab.value === parameters.get("list")) ?? buttons[0], (tab) => {
       this.#list = tab.value;
@@ -111,9 +116,9 @@ export class Inventory {
   }
 
   #draw({ items = [], total = 0 }, message) {
-    const { columns, empty } = LISTS[this.#list];
-    const head = Object.entries({ name: "Name", ...columns }).map(([field, title]) => h("th", { scope: "col", class: field in NUMBERS ? "number" : undefined }, title));
-    const table = h("table", { hidden: total === 0, class: head.length > 3 ? "wide" : undefined }, h("thead", {}, h("tr", {}, head)), h("tbody", {}, items.flatMap((item) => rows(item, Object.keys(columns)))));
+    const { columns, empty, numbers = NUMBERS } = this.lists[this.#list];
+    const head = Object.entries({ name: "Name", ...columns }).map(([field, title]) => h("th", { scope: "col", class: field in numbers ? "number" : undefined }, title));
+    const table = h("table", { hidden: total === 0, class: head.length > 3 ? "wide" : undefined }, h("thead", {}, h("tr", {}, head)), h("tbody", {}, items.flatMap((item) => rows(item, Object.keys(columns), numbers))));
     // Otherwise, a selected name would be lost with each refresh.
     if (!table.isEqualNode(this.table)) {
       this.table.replaceWith(table);

@@ -1,12 +1,11 @@
 package org.consort.host.base.metrics;
 
-import org.jspecify.annotations.Nullable;
-import org.consort.MemberId;
-import org.consort.Statistics;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.consort.MemberId;
+import org.consort.Statistics;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group's counters at this node, across incarnations. Written on whichever thread counts, read on any: a value may be

@@ -1,14 +1,13 @@
 package org.consort.host.base.metrics;
 
-import java.util.stream.IntStream;
-import java.util.List;
-import org.consort.Statistics;
 import java.util.Arrays;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.consort.Statistics;
 
 /**
  * A histogram of durations: how many fall into each bucket, and their sum. For rare events, it also keeps the latest
@@ -78,7 +77,8 @@ public final class LatencyHistogram {
      * the maximum.
      */
     void describe(String name, Statistics.Builder into) {
-        List<Long> counts = IntStream.range(0, buckets.length()).mapToObj(buckets::get).toList();
+        List<Long> counts =
+                IntStream.range(0, buckets.length()).mapToObj(buckets::get).toList();
         into.put(name + ".histogram", new Statistics.Histogram(unit, bounds, counts));
         into.put(name + ".sum.us", sumNanos.get() / 1000);
         describeLatest(name, into);

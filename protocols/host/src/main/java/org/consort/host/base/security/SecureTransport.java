@@ -1,8 +1,7 @@
 package org.consort.host.base.security;
 
-import org.consort.Statistics;
-import java.util.Map;
 import java.util.Optional;
+import org.consort.Statistics;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;

@@ -1,10 +1,10 @@
 package org.consort.host.base.wire;
 
-import org.consort.VersionLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.consort.VersionLevel;
 import org.consort.spi.MalformedException;
 import org.consort.spi.WireVersion;
 

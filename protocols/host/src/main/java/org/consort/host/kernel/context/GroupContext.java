@@ -1,10 +1,10 @@
 package org.consort.host.kernel.context;
 
-import org.consort.Statistics;
 import java.util.List;
 import java.util.Map;
 import org.consort.GroupSettings;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.host.base.metrics.GroupCounters;
 import org.consort.host.base.runtime.Callbacks;
 import org.consort.host.base.runtime.Disk;

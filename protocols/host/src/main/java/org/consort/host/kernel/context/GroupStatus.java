@@ -1,6 +1,5 @@
 package org.consort.host.kernel.context;
 
-import org.consort.Statistics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -18,6 +17,7 @@ import org.consort.Group.Condition;
 import org.consort.Group.State;
 import org.consort.MemberId;
 import org.consort.ProtocolStack;
+import org.consort.Statistics;
 import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;

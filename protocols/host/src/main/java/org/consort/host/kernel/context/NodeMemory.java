@@ -1,6 +1,5 @@
 package org.consort.host.kernel.context;
 
-import org.consort.Statistics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Member;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.base.wire.MemberReport.Capacity;

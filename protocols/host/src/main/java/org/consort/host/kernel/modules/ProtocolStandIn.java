@@ -1,11 +1,10 @@
 package org.consort.host.kernel.modules;
 
-import org.consort.Statistics;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.spi.Settings;

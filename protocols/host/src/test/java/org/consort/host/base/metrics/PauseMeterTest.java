@@ -1,14 +1,13 @@
 package org.consort.host.base.metrics;
 
-import org.consort.Statistics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.consort.ProtocolStack;
+import org.consort.Statistics;
 import org.junit.jupiter.api.Test;
 
 class PauseMeterTest {

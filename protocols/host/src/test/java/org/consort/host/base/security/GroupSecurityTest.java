@@ -1,6 +1,5 @@
 package org.consort.host.base.security;
 
-import org.consort.Statistics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;

@@ -21,11 +21,13 @@ class NodeMemoryTest {
     private static final long HEAP = 256 * MIB;
 
     @Test
-    void the_shares_add_up_to_less_than_the_heap() {
+    void the_shares_leave_room_for_the_servers_of_clients() {
+        long serversBytes = HEAP / 64 * 12;
+
         assertTrue(Arrays.stream(MemoryShare.values())
                         .mapToLong(share -> share.of(HEAP))
                         .sum()
-                < HEAP);
+                < HEAP - serversBytes);
     }
 
     @Test

@@ -23,7 +23,7 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.consort.internal.Digests;
 import org.consort.internal.FileTrees;
-import org.consort.internal.Tar;
+import org.consort.scheduler.archive.Tar;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import org.consort.internal.Tar;
+import org.consort.scheduler.archive.Tar;
 
 /**
  * Reads chunks of archives that exist only as directories. Each reader asks for them in order, so its {@code tar} keeps

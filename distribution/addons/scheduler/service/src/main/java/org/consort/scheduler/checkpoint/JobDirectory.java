@@ -27,8 +27,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.consort.internal.FileTrees;
-import org.consort.internal.Tar;
 import org.consort.scheduler.CheckpointPolicy;
+import org.consort.scheduler.archive.Tar;
 import org.jspecify.annotations.Nullable;
 
 /**

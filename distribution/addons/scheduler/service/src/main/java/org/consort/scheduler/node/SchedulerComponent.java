@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
 @Component(
         service = ComponentStatus.class,
         immediate = true,
+        property = ComponentStatus.FACTORY_CONFIGURATION,
         configurationPid = SchedulerComponent.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = SchedulerConfiguration.class, factory = true)

@@ -19,10 +19,10 @@ import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.host.ConsortNode;
-import org.consort.internal.Tar;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.Scheduler;
+import org.consort.scheduler.archive.Tar;
 import org.consort.testkit.transport.Await;
 
 /** Complete nodes of one group in this JVM, each with a scheduler. Their names are a, b and c. */

@@ -1,0 +1,1 @@
+org.consort.etcd.cli.EtcdTool

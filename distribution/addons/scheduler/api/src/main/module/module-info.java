@@ -1,0 +1,6 @@
+module org.consort.scheduler {
+    requires transitive org.consort.api;
+    requires static org.jspecify;
+
+    exports org.consort.scheduler;
+}

@@ -1,0 +1,85 @@
+package org.consort.scheduler.commands;
+
+import java.net.URL;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.consort.commands.Command;
+import org.consort.commands.Extension;
+import org.consort.commands.Route;
+import org.consort.scheduler.Scheduler;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+
+/**
+ * Adds jobs to the commands, the HTTP API, the metrics and the console. It is present even if no scheduler is
+ * configured.
+ */
+@Component(service = Extension.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
+public final class SchedulerExtension implements Extension {
+
+    private static final String GROUP = "consort.group";
+
+    private final Map<String, Scheduler> schedulers = new ConcurrentHashMap<>();
+    private final Map<String, Supplier<Map<String, Double>>> checkpointAges = new ConcurrentHashMap<>();
+
+    /** Adds the scheduler of a group. */
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public void addScheduler(Scheduler scheduler, Map<String, Object> properties) {
+        schedulers.put(String.valueOf(properties.get(GROUP)), scheduler);
+    }
+
+    /** Removes a scheduler. */
+    public void removeScheduler(Scheduler scheduler) {
+        schedulers.values().remove(scheduler);
+    }
+
+    /** Adds a scheduler's ages of checkpoints, in seconds by job. */
+    @Reference(
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            target = "(consort.gauge=job.checkpoint.age)")
+    public void addCheckpointAges(Supplier<Map<String, Double>> ages, Map<String, Object> properties) {
+        checkpointAges.put(String.valueOf(properties.get(GROUP)), ages);
+    }
+
+    /** Removes the ages of a scheduler. */
+    public void removeCheckpointAges(Supplier<Map<String, Double>> ages) {
+        checkpointAges.values().remove(ages);
+    }
+
+    @Override
+    public String name() {
+        return "scheduler";
+    }
+
+    @Override
+    public List<Command> commands() {
+        return JobHandlers.commands();
+    }
+
+    @Override
+    public List<Route> routes() {
+        return new JobHandlers(Collections.unmodifiableMap(schedulers)).routes();
+    }
+
+    @Override
+    public List<Gauge> gauges() {
+        return List.of(new Gauge(
+                "consort_job_checkpoint_age_seconds",
+                "Time since the last checkpoint of a job that runs on this node, or since its start if that is later.",
+                "id",
+                group -> checkpointAges.getOrDefault(group.name(), Map::of).get()));
+    }
+
+    @Override
+    public Optional<URL> consoleScript() {
+        return Optional.ofNullable(SchedulerExtension.class.getResource("jobs.js"));
+    }
+}

@@ -1,0 +1,236 @@
+package org.consort.commands;
+
+import java.net.URL;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.monitoring.Inventory;
+
+/** The core's commands and routes, together with those of the extensions that fit in. Immutable. */
+public final class Extensions {
+
+    /** The commands that the launcher or the shell runs itself. */
+    public static final Set<String> RESERVED_VERBS = Set.of(
+            ("backup completion create demo doctor example exit help log prepare quit restore run sandbox shell start"
+                            + " status stop upgrade version")
+                    .split(" "));
+
+    private static final String CORE = "the core";
+
+    private final List<Contribution> accepted = new ArrayList<>();
+    private final List<String> refusals = new ArrayList<>();
+    private final Routes routes;
+    private final Routes httpRoutes;
+    private final CommandCatalogue commands;
+
+    /** What an extension has declared. It is read once, so that it can't change after it was checked. */
+    record Contribution(
+            Extension extension,
+            String name,
+            List<Command> commands,
+            List<Route> routes,
+            List<InventoryList> lists,
+            List<Extension.Gauge> gauges) {
+
+        static Contribution of(Extension extension) {
+            return new Contribution(
+                    extension,
+                    extension.name(),
+                    List.copyOf(extension.commands()),
+                    List.copyOf(extension.routes()),
+                    List.copyOf(extension.lists()),
+                    List.copyOf(extension.gauges()));
+        }
+
+        /** Everything that must be unique in a node, except for the routes. */
+        Set<String> names() {
+            Set<String> names = new LinkedHashSet<>(List.of("name '" + name + "'"));
+            commands.forEach(command -> names.add("command '" + command.verb() + "'"));
+            lists.forEach(list -> names.add("list '" + list.name() + "'"));
+            gauges.forEach(gauge -> names.add("gauge '" + gauge.name() + "'"));
+            return names;
+        }
+    }
+
+    /**
+     * Checks the contributions in this order.
+     *
+     * @param serverRoutes the routes that only the HTTP server has
+     */
+    Extensions(List<Contribution> offered, List<Route> serverRoutes) {
+        for (Contribution next : offered) {
+            try {
+                checkNames(next);
+                checkRoutes(next, serverRoutes);
+                accepted.add(next);
+            } catch (IllegalArgumentException e) {
+                refusals.add("extension '" + next.name() + "' ("
+                        + next.extension().getClass().getName() + ") is not used: " + e.getMessage());
+            }
+        }
+        accepted.sort(Comparator.comparing(Contribution::name));
+        this.routes = Routes.CORE.with(all(Contribution::routes));
+        this.httpRoutes = routes.with(serverRoutes);
+        this.commands = CommandCatalogue.of(lists(), all(Contribution::commands));
+    }
+
+    private void checkNames(Contribution next) {
+        if (!next.name().matches("[a-z][a-z0-9-]*")) {
+            throw new IllegalArgumentException("its name may contain only lower-case letters, digits and dashes");
+        }
+        Map<String, String> owners = new HashMap<>();
+        RESERVED_VERBS.forEach(verb -> owners.put("command '" + verb + "'", CORE));
+        CommandCatalogue.CORE.verbs().forEach(verb -> owners.put("command '" + verb + "'", CORE));
+        Inventory.LISTS.forEach(list -> owners.put("list '" + list + "'", CORE));
+        accepted.forEach(other -> other.names().forEach(name -> owners.put(name, owner(other))));
+        for (String name : next.names()) {
+            if (owners.containsKey(name)) {
+                throw new IllegalArgumentException(
+                        "its " + name + " belongs to " + owners.get(name) + ": choose another name");
+            }
+        }
+        if (!next.lists().stream().allMatch(list -> list.name().matches("[a-z]+"))) {
+            throw new IllegalArgumentException("the name of a list may contain only lower-case letters");
+        }
+    }
+
+    private void checkRoutes(Contribution next, List<Route> serverRoutes) {
+        for (Route route : next.routes()) {
+            if (!route.path().startsWith("/v1/") || !route.method().matches("GET|POST|PUT|DELETE")) {
+                throw new IllegalArgumentException(
+                        "its route " + route + " must use GET, POST, PUT or DELETE, and a path that begins with /v1/");
+            }
+            checkOverlap(route, Routes.CORE.with(serverRoutes).all(), CORE);
+            accepted.forEach(other -> checkOverlap(route, other.routes(), owner(other)));
+        }
+        Routes usable = Routes.CORE.with(next.routes());
+        for (Command command : next.commands()) {
+            try {
+                command.route(usable);
+            } catch (Problem e) {
+                throw new IllegalArgumentException(
+                        "its command '" + command.name() + "' has no route: " + e.getMessage(), e);
+            }
+        }
+    }
+
+    private static void checkOverlap(Route route, List<Route> others, String owner) {
+        for (Route other : others) {
+            if (route.overlaps(other)) {
+                throw new IllegalArgumentException(
+                        "its route " + route + " overlaps " + other + " of " + owner + ": choose another path");
+            }
+        }
+    }
+
+    private static String owner(Contribution contribution) {
+        return "extension '" + contribution.name() + "'";
+    }
+
+    private <T> List<T> all(Function<Contribution, List<T>> part) {
+        return accepted.stream().flatMap(each -> part.apply(each).stream()).toList();
+    }
+
+    /** Why extensions are not used, in a sentence for each. */
+    public List<String> refusals() {
+        return List.copyOf(refusals);
+    }
+
+    /** All commands. */
+    public CommandCatalogue commands() {
+        return commands;
+    }
+
+    /** The routes for the shell and the admin socket. */
+    public Routes routes() {
+        return routes;
+    }
+
+    /** The routes for HTTP. */
+    public Routes httpRoutes() {
+        return httpRoutes;
+    }
+
+    /** The lists of the extensions. */
+    public List<InventoryList> lists() {
+        return all(Contribution::lists);
+    }
+
+    /** The gauges of the extensions. */
+    public List<Extension.Gauge> gauges() {
+        return all(Contribution::gauges);
+    }
+
+    /** Runs the health checks of the extensions in an active group. */
+    public List<Extension.Fault> check(Group group) {
+        List<Extension.Fault> faults = new ArrayList<>();
+        for (Contribution each : accepted) {
+            try {
+                each.extension().check(group).ifPresent(faults::add);
+            } catch (RuntimeException e) {
+                String summary = "the health check of " + owner(each) + " has failed in group '" + group.name() + "'";
+                faults.add(new Extension.Fault(summary, summary + ": " + e));
+            }
+        }
+        return faults;
+    }
+
+    /** The console script of the extension with this name. */
+    public Optional<URL> consoleScript(String name) {
+        return accepted.stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .flatMap(each -> each.extension().consoleScript());
+    }
+
+    /** Tells the console and the command line what the extensions add. */
+    static Route route() {
+        return Route.get(
+                        CommandCatalogue.EXTENSIONS_PATH,
+                        request -> ApiResponse.of(Map.of(
+                                "extensions",
+                                request.node().extensions().accepted.stream()
+                                        .map(Extensions::facts)
+                                        .toList())))
+                .load(Route.Load.LOCAL);
+    }
+
+    private static Map<String, Object> facts(Contribution contribution) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("name", contribution.name());
+        facts.put(
+                "commands",
+                Stream.concat(
+                                contribution.lists().stream().map(InventoryHandlers::command),
+                                contribution.commands().stream())
+                        .flatMap(command -> command.describe().stream())
+                        .toList());
+        facts.put("lists", contribution.lists().stream().map(Extensions::facts).toList());
+        facts.put("consoleScript", contribution.extension().consoleScript().isPresent());
+        return facts;
+    }
+
+    private static Map<String, Object> facts(InventoryList list) {
+        List<?> columns = list.tab().columns().stream()
+                .map(column -> Map.of("field", column.field(), "title", column.title(), "count", column.isCount()))
+                .toList();
+        return Map.of(
+                "name",
+                list.name(),
+                "title",
+                list.tab().title(),
+                "empty",
+                list.tab().empty(),
+                "columns",
+                columns);
+    }
+}

@@ -1,0 +1,124 @@
+package org.consort.commands;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.consort.spi.Role;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a node accepts from extensions, and what it refuses. */
+class ExtensionsTest {
+
+    private final NodeServices node = new NodeServices();
+    private final LocalEndpoint endpoint = new LocalEndpoint(node, () -> false);
+
+    private record Offer(String name, List<Command> commands, List<Route> routes) implements Extension {}
+
+    /** An extension with a command for its route, which answers with the name of the extension. */
+    private static Offer offer(String name, String verb, String path) {
+        return new Offer(
+                name,
+                List.of(new Command(verb, "A test", "GET " + path).prints("= from")),
+                List.of(Route.of("GET", path, request -> ApiResponse.of(Map.of("from", name)))));
+    }
+
+    private String run(CommandCatalogue catalogue, String verb) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        new CommandRunner(catalogue, List.of(verb), "")
+                .run(endpoint, Path.of(""), new PrintStream(out, true, StandardCharsets.UTF_8));
+        return out.toString(StandardCharsets.UTF_8).strip();
+    }
+
+    @Test
+    void a_command_and_its_route_exist_while_the_extension_does() throws IOException {
+        Extension extension = offer("one", "greet", "/v1/greeting");
+
+        node.addExtension(extension);
+
+        assertEquals("one", run(node.extensions().commands(), "greet"));
+        assertEquals("one", run(CommandCatalogue.at(endpoint), "greet"));
+
+        node.removeExtension(extension);
+
+        assertFalse(node.extensions().commands().verbs().contains("greet"));
+        assertEquals(Map.of(), endpoint.get("/v1/greeting"));
+    }
+
+    @Test
+    void a_command_with_steps_of_its_own_is_not_described_to_clients() throws IOException {
+        Offer extension = offer("one", "greet", "/v1/greeting");
+        extension.commands().get(0).before(arguments -> {});
+
+        node.addExtension(extension);
+
+        assertTrue(node.extensions().commands().verbs().contains("greet"));
+        assertFalse(CommandCatalogue.at(endpoint).verbs().contains("greet"));
+    }
+
+    @Test
+    void a_route_is_for_operators_unless_it_says_otherwise() {
+        assertEquals(
+                Role.OPERATE,
+                offer("one", "greet", "/v1/greeting").routes().get(0).role());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            one | other  | /v1/other               | its name 'one' belongs to extension 'one'
+            Two | other  | /v1/other               | only lower-case letters
+            two | greet  | /v1/other               | its command 'greet' belongs to extension 'one'
+            two | stack  | /v1/other               | its command 'stack' belongs to the core
+            two | status | /v1/other               | its command 'status' belongs to the core
+            two | other  | /v1/greeting            | overlaps GET /v1/greeting of extension 'one'
+            two | other  | /v1/groups/{name}/view  | overlaps GET /v1/groups/{group}/view of the core
+            two | other  | /v1/groups/main         | overlaps GET /v1/groups/{group} of the core
+            two | other  | /v1/{anything}          | of the core
+            two | other  | /v1/server              | overlaps GET /v1/server of the core
+            two | other  | /health/ready           | a path that begins with /v1/
+            """)
+    void an_extension_that_clashes_is_refused_as_a_whole(String name, String verb, String path, String reason) {
+        node.addExtension(offer("one", "greet", "/v1/greeting"));
+        int routes = node.extensions().routes().all().size();
+        int commands = node.extensions().commands().all().size();
+
+        node.addExtension(offer(name, verb, path));
+        node.setServerRoutes(offer("server", "unused", "/v1/server").routes());
+
+        assertEquals(1, node.extensions().refusals().size());
+        assertTrue(
+                node.extensions().refusals().get(0).contains(reason),
+                node.extensions().refusals()::toString);
+        assertEquals(routes, node.extensions().routes().all().size());
+        assertEquals(commands, node.extensions().commands().all().size());
+        assertEquals("one", run(node.extensions().commands(), "greet"));
+    }
+
+    @Test
+    void a_command_without_a_route_is_refused() {
+        node.addExtension(new Offer("one", offer("one", "greet", "/v1/greeting").commands(), List.of()));
+
+        assertTrue(node.extensions().refusals().get(0).contains("its command 'greet' has no route"));
+    }
+
+    @Test
+    void a_refused_extension_is_used_when_the_other_one_has_gone() {
+        Extension first = offer("one", "greet", "/v1/greeting");
+        node.addExtension(first);
+        node.addExtension(offer("two", "greet", "/v1/greeting"));
+
+        node.removeExtension(first);
+
+        assertEquals(List.of(), node.extensions().refusals());
+        assertEquals("two", run(node.extensions().commands(), "greet"));
+    }
+}

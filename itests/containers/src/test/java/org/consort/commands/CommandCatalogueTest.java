@@ -1,0 +1,73 @@
+package org.consort.commands;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Each command fits its route. {@code OpenApiTest} compares the routes with the contract of the HTTP API. */
+class CommandCatalogueTest {
+
+    private final Extensions installed = installed();
+
+    /** With the add-ons, which is why this test is not in the module of the commands. */
+    private static Extensions installed() {
+        NodeServices node = new NodeServices();
+        ServiceLoader.load(Extension.class).forEach(node::addExtension);
+        assertEquals(List.of(), node.extensions().refusals());
+        return node.extensions();
+    }
+
+    private static List<String> find(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+    }
+
+    @Test
+    void each_parameter_and_field_is_known_to_the_route() {
+        for (Command command : installed.commands().all()) {
+            assertTrue(
+                    command.route(installed.routes()).query().containsAll(find("[?&](\\w+)=", command.request)),
+                    command.usage());
+            assertTrue(
+                    !command.body.startsWith("{")
+                            || command.route(installed.routes())
+                                    .fields()
+                                    .containsAll(Json.parse(command.body).keySet()),
+                    command.usage());
+        }
+    }
+
+    @Test
+    void a_request_uses_exactly_the_operands_and_options_of_the_usage() {
+        for (Command command : installed.commands().all()) {
+            String name = "(--[a-z-]+|\\b[A-Z][A-Z=]+)";
+            Set<String> used = new TreeSet<>(find(name, command.request.split(" ", 2)[1] + command.body));
+            Set<String> declared = new TreeSet<>(find(name, command.usage().replaceAll(" [^ \\[]+]", "]")));
+            // These are evaluated by code.
+            Stream.of(used, declared)
+                    .forEach(names ->
+                            names.removeAll(Set.of("GROUP", "LINE", "FILE", "--repository", "--force", "--input")));
+            if (!command.name().equals("job fetch")) {
+                assertEquals(declared, used, command.usage());
+            }
+        }
+    }
+
+    @Test
+    void each_example_is_valid() {
+        installed.commands().all().stream()
+                .filter(command -> !command.example.isEmpty())
+                .forEach(command -> new CommandRunner(
+                        installed.commands(), find("('[^']*'|\\S+)", command.name() + " " + command.example), ""));
+    }
+}
