@@ -57,6 +57,16 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- It needs the module of the commands, which is built later. OwnModelTest builds and runs it. -->
+          <testExcludes>
+            <exclude>**/CounterExtension.java</exclude>
+          </testExcludes>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
       </plugin>

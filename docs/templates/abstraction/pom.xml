@@ -22,6 +22,13 @@
       <version>${consort.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- For the command and the route. Also provided by the container. -->
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-commands</artifactId>
+      <version>${consort.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Annotations that bnd reads and writes into the jar as XML. -->
     <dependency>
       <groupId>org.osgi</groupId>

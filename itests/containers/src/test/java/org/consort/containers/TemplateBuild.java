@@ -35,6 +35,8 @@ final class TemplateBuild {
             "consort-api", "api",
             "consort-host", "protocols/host",
             "consort-views", "protocols/views",
+            "consort-commands", "distribution/management/commands",
+            "consort-monitoring", "distribution/management/monitoring",
             "consort-testkit", "itests/testkit");
 
     private static final long LIMIT_SECONDS = 240;
@@ -44,16 +46,24 @@ final class TemplateBuild {
     private final Path settings;
 
     TemplateBuild(Path under) throws IOException {
+        this(under, "protocol");
+    }
+
+    TemplateBuild(Path under, String template) throws IOException {
         this.project = Files.createDirectories(under.resolve("project"));
         this.repository = Path.of("target", "outsider-repository").toAbsolutePath();
         this.settings = Files.writeString(under.resolve("settings.xml"), settings());
         publish();
-        copyTemplate();
+        copyTemplate(root().resolve("docs/templates").resolve(template));
     }
 
     /** The bundle that was built. */
-    Path jar() {
-        return project.resolve("target/order-1.0.0.jar");
+    Path jar() throws IOException {
+        try (Stream<Path> files = Files.list(project.resolve("target"))) {
+            return files.filter(file -> file.toString().endsWith("-1.0.0.jar"))
+                    .findFirst()
+                    .orElseThrow();
+        }
     }
 
     /** The user's Maven, for a shell. */
@@ -126,8 +136,7 @@ final class TemplateBuild {
                 java.nio.file.StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private void copyTemplate() throws IOException {
-        Path template = root().resolve("docs/templates/protocol");
+    private void copyTemplate(Path template) throws IOException {
         try (Stream<Path> files = Files.walk(template)) {
             files.filter(Files::isRegularFile)
                     .filter(file -> !template.relativize(file).startsWith("target"))
