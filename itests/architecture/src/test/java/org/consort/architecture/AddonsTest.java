@@ -1,0 +1,85 @@
+package org.consort.architecture;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The core does not name the add-ons. {@code .ci/outside core} builds and tests it without them. See ADR 72. */
+class AddonsTest {
+
+    /** "Standby" alone is also a way to replicate a service, and the JDK and Karaf have features too. */
+    private static final Pattern NAMES = Pattern.compile("[Ss]cheduler|[\"/#]jobs?\\b|\\bJob|[Ee]tcd|ETCD|[Dd]eployer"
+            + "|springframework|shedlock|micrometer|\\b[Ff]eatures?\\b(?!\\()"
+            + "|(consort[._-]|objects\\.|[/\"])standby|standby service");
+
+    private static final Pattern ARTIFACTS = Pattern.compile(
+            "<artifactId>consort-(features|deployer|scheduler|standby|etcd|webconsole|spring|shedlock|micrometer)");
+
+    /** The few files that know a name. None of them needs the add-on. */
+    private static final Set<String> EXCEPTIONS = Set.of(
+            // Reserved tables, which every member has.
+            "SecretTables.java",
+            "ClientDatabase.java",
+            // The bundles and configurations of features are removed before the framework starts.
+            "Container.java",
+            "ConfigurationCache.java",
+            // The container leaves bundles with a location "feature:" to their group.
+            "DeployFolder.java",
+            "ForeignBundles.java",
+            "ServiceModuleRegistry.java",
+            // Advice for a user who tries to restore a snapshot of etcd.
+            "BackupFile.java",
+            // The API lists the modules that may use its internal packages.
+            "module-info.java");
+
+    private final List<Module> core =
+            Repository.modules(module -> !module.path().startsWith(Module.ADDONS));
+
+    @Test
+    void the_code_of_the_core_names_no_addon() {
+        Set<String> found = new TreeSet<>();
+        for (Module module : core) {
+            if (!module.path().startsWith("itests/") && !module.mainSources().isEmpty()) {
+                Module.files(module.folder().resolve("src/main")).stream()
+                        .filter(file -> file.toString().matches(".*\\.(java|js|html|css)"))
+                        .filter(file -> NAMES.matcher(withoutComments(file)).find())
+                        .forEach(file -> found.add(file.getFileName().toString()));
+            }
+        }
+
+        assertEquals(new TreeSet<>(EXCEPTIONS), found);
+    }
+
+    /** The BOM lists all that is published, and needs none of it to build. */
+    @Test
+    void a_pom_of_the_core_names_an_addon_only_in_the_profile_addons() {
+        List<Path> poms = Stream.concat(
+                        Stream.of(Repository.root()),
+                        core.stream()
+                                .filter(module -> !module.path().endsWith("/bom"))
+                                .map(Module::folder))
+                .map(folder -> folder.resolve("pom.xml"))
+                .toList();
+
+        assertTrue(poms.size() > 20, "POMs found: " + poms);
+        assertEquals(
+                List.of(),
+                poms.stream()
+                        .filter(pom -> ARTIFACTS
+                                .matcher(Repository.text(pom).replaceAll("(?s)<id>addons</id>.*?</profile>", ""))
+                                .find())
+                        .map(Repository::name)
+                        .toList());
+    }
+
+    private static String withoutComments(Path file) {
+        return Repository.text(file).replaceAll("(?s)/\\*\\*.*?\\*/", "").replaceAll("(?m)^ *//.*", "");
+    }
+}
