@@ -36,6 +36,11 @@ class OperatorTest {
     }
 
     @Test
+    void a_member_that_resumes_after_an_update_of_its_transport_blames_no_other_member() {
+        OperatorRun.run(3699, Task.SHUFFLE_MODULES, Task.SHUFFLE_MODULES);
+    }
+
+    @Test
     void a_process_stalls_for_longer_than_its_transport_may_be_away() {
         OperatorRun.run(9855);
     }

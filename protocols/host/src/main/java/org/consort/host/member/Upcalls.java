@@ -179,7 +179,11 @@ final class Upcalls implements Parts.Calls {
 
     @Override
     public void complain(MemberId peer, String why) {
-        parts().detector.complain(peer, why, parts().context.now());
+        long nowNanos = parts().context.now();
+        // A pause of this node makes the protocol's timers expire, although no other member is at fault.
+        if (!parts().silence.isResuming(nowNanos)) {
+            parts().detector.complain(peer, why, nowNanos);
+        }
     }
 
     @Override

@@ -65,6 +65,8 @@ public final class SilenceDetector {
     private final long tickNanos;
     private final Listener listener;
     private long ownPauses;
+    private long tickedNanos = Long.MAX_VALUE;
+    private long resumingUntilNanos = Long.MIN_VALUE;
 
     /**
      * Creates a detector that watches nobody yet.
@@ -108,12 +110,25 @@ public final class SilenceDetector {
         return sign != null && nowNanos < sign.graceUntilNanos;
     }
 
+    /** Whether this node itself was paused for longer than the timeout, and has run for less than the timeout since. */
+    public boolean isResuming(long nowNanos) {
+        return nowNanos < resumingUntilNanos || isTickOverdue(nowNanos);
+    }
+
+    private boolean isTickOverdue(long nowNanos) {
+        return nowNanos - timeoutNanos > tickedNanos;
+    }
+
     /** Checks the members at a tick, which runs this long after its time. */
     public void tick(long nowNanos, long lateNanos) {
         boolean paused = lateNanos > Math.max(tickNanos, timeoutNanos / 8);
         if (paused) {
             ownPauses++;
         }
+        if (isTickOverdue(nowNanos)) {
+            resumingUntilNanos = nowNanos + timeoutNanos;
+        }
+        tickedNanos = nowNanos;
         Liveness[] all = signs.values().toArray(new Liveness[0]);
         for (Liveness sign : all) {
             if (paused) {
