@@ -41,6 +41,11 @@ class OperatorTest {
     }
 
     @Test
+    void the_status_names_a_paused_member_as_soon_as_an_earlier_stall_ends() {
+        OperatorRun.run(3672, Task.SHUFFLE_MODULES, Task.SHUFFLE_MODULES);
+    }
+
+    @Test
     void a_process_stalls_for_longer_than_its_transport_may_be_away() {
         OperatorRun.run(9855);
     }

@@ -34,7 +34,10 @@ public final class OrderingWatchdog {
     private final Consumer<String> stopped;
     private long delivered = -1;
     private long startNanos;
+    /** When a block was last delivered, or the protocol last reported a stall. */
     private long deliveredNanos;
+
+    private long lastBlockNanos;
     private long behindSinceNanos = Long.MAX_VALUE;
     /** Until when submissions at another member count as if they were here. */
     private long waitElsewhereUntilNanos = Long.MIN_VALUE;
@@ -65,6 +68,9 @@ public final class OrderingWatchdog {
         if (delivered < 0) {
             startNanos = nowNanos;
         }
+        if (now != delivered) {
+            lastBlockNanos = nowNanos;
+        }
         if (now != delivered || !state.stalled().isEmpty()) {
             delivered = now;
             deliveredNanos = nowNanos;
@@ -85,9 +91,10 @@ public final class OrderingWatchdog {
 
     private String find(long nowNanos) {
         String behind = behind(nowNanos);
-        if (!behind.isEmpty() || !hasStopped(nowNanos)) {
+        if (!behind.isEmpty() || !state.stalled().isEmpty() || !isIdleSince(lastBlockNanos, nowNanos)) {
             return behind;
         }
+        // The cause is known, so the protocol gets no new time when it stops reporting a stall.
         List<String> pausing = peers.members().stream()
                 .filter(peer -> peer.isPausing(nowNanos))
                 .map(peer -> peer.id.name())
@@ -95,6 +102,9 @@ public final class OrderingWatchdog {
         if (!pausing.isEmpty()) {
             return "nothing is ordered: the group waits for " + pausing + ", which announced a pause, for example to"
                     + " update a bundle. It continues when that pause ends, or after pause.limit.ms";
+        }
+        if (!hasStopped(nowNanos)) {
+            return "";
         }
         if (state.isDiskFailing() || state.isDurable() && nowNanos - deliveredNanos < SLOW_LIMIT_NANOS) {
             return "nothing is ordered although submissions are waiting: check the disks of the voters";
@@ -140,7 +150,11 @@ public final class OrderingWatchdog {
      * for a new view do not count.
      */
     public boolean hasStopped(long nowNanos) {
-        return nowNanos - deliveredNanos >= LIMIT_NANOS
+        return isIdleSince(deliveredNanos, nowNanos);
+    }
+
+    private boolean isIdleSince(long sinceNanos, long nowNanos) {
+        return nowNanos - sinceNanos >= LIMIT_NANOS
                 && (submissions.waitsNanos() >= LIMIT_NANOS || nowNanos < waitElsewhereUntilNanos)
                 && !backpressure.isThrottled(nowNanos);
     }
