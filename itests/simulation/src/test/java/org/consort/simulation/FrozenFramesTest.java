@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import org.consort.host.base.wire.FirstLog;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -193,7 +194,7 @@ class FrozenFramesTest {
                                 copy,
                                 names,
                                 20,
-                                new LogPosition(21, 22, 23)),
+                                new LogPosition(21, 22, 23), new FirstLog(24, 25)),
                         JoinRequest::read,
                         JoinRequest::write),
                 new Sample<>(

@@ -128,9 +128,6 @@ final class OperatorRun {
     /** How many processes of each machine have been killed. */
     private final Map<SimMachine, Long> processes = new HashMap<>();
 
-    /** The members that have crashed since the group was last healthy, while its stack was in memory or changing. */
-    private final Set<SimMachine> crashedWithEmptyDisk = new LinkedHashSet<>();
-
     /** The nodes whose protocols are about to throw an exception. */
     private final Set<String> faulty;
 
@@ -382,7 +379,6 @@ final class OperatorRun {
         pass(Math.max(0, faultsEndNanos - clock.nowNanos()) / VirtualClock.MILLI + 1);
         await("one group", () -> {
             modules.installNeeded();
-            forceIfMajorityIsLost();
             return modules.hasAllAnswers() && isTogether() && voters.adjust() && isHealthy();
         });
         // The answer may have been that the outcome is unknown.
@@ -667,12 +663,7 @@ final class OperatorRun {
     private void kill(SimMachine machine, boolean losesPower) {
         all.forEach(rules::observe);
         processes.merge(machine, 1L, Long::sum);
-        boolean hasState =
-                machine.group().stream().anyMatch(group -> group.status().view().isPresent());
         machine.kill(losesPower);
-        if (hasState && !isDurable() && !machine.hasVoterDisk()) {
-            crashedWithEmptyDisk.add(machine);
-        }
         rules.forget(machine);
     }
 
@@ -753,58 +744,12 @@ final class OperatorRun {
     /** Waits until the faults are over, all nodes are in one view, and none has a condition. */
     void heal() {
         pass((faultsEndNanos - clock.nowNanos()) / VirtualClock.MILLI + 1);
-        await("one healthy group", () -> {
-            forceIfMajorityIsLost();
-            return isTogether() && voters.adjust() && (isHealthy() || awaitsEarlierRelease());
-        });
+        await("one healthy group", () -> isTogether() && voters.adjust() && (isHealthy() || awaitsEarlierRelease()));
         if (!isHealthy()) {
             resolveReplay(service.orElseThrow());
             heal();
         }
-        crashedWithEmptyDisk.clear();
         rules.healed();
-    }
-
-    /**
-     * The one exception to the rule Heals: half of the voters or more have crashed during the change to durable
-     * storage, before they had written anything. The operator then follows "A majority is lost" in {@code voters.md}.
-     *
-     * <p>The group can't heal by itself. Such a node restarts with an empty disk, exactly like a voter whose disk is
-     * lost or not mounted. That voter may have voted and acknowledged entries, so Raft must not let the empty disk take
-     * its place. Without those voters there is no majority, and only an operator changes the voters (ADR 58).
-     */
-    private void forceIfMajorityIsLost() {
-        crashedWithEmptyDisk.removeIf(machine -> machine.hasVoterDisk() || !roster.contains(machine));
-        if (2 * crashedWithEmptyDisk.size() < roster.size()) {
-            return;
-        }
-        Optional<SimMachine> blocked = roster.stream()
-                .filter(machine -> machine.hasVoterDisk()
-                        && machine.group().stream()
-                                .anyMatch(group -> group.stateDetail().contains("storage=durable --force")))
-                .findFirst();
-        if (blocked.isEmpty()) {
-            return;
-        }
-        tell(names(List.copyOf(crashedWithEmptyDisk)) + " have no log: forced at "
-                + blocked.get().name());
-        if (!ask(blocked.get(), group -> group.admin().changeStack(DURABLE, Force.IF_BLOCKED))
-                .isDone()) {
-            return;
-        }
-        crashedWithEmptyDisk.clear();
-        await("the forced group serves", () -> roster.stream().anyMatch(OperatorRun::isActive));
-        for (SimMachine machine : roster) {
-            if (machine.hasVoterDisk() && !isActive(machine)) {
-                kill(machine, false);
-                machine.moveLogAway();
-                start(machine);
-            }
-        }
-    }
-
-    private static boolean isActive(SimMachine machine) {
-        return machine.group().stream().anyMatch(group -> group.state() == Group.State.ACTIVE);
     }
 
     private boolean isHealthy() {

@@ -31,11 +31,6 @@ class OperatorTest {
     }
 
     @Test
-    void a_force_recovers_a_pair_whose_second_voter_has_crashed_before_it_had_a_log() {
-        OperatorRun.run(1374, Task.SHUFFLE_MODULES, Task.SHUFFLE_MODULES);
-    }
-
-    @Test
     void a_member_that_resumes_after_an_update_of_its_transport_blames_no_other_member() {
         OperatorRun.run(3699, Task.SHUFFLE_MODULES, Task.SHUFFLE_MODULES);
     }

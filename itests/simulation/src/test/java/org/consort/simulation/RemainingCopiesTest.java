@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import org.consort.host.base.wire.FirstLog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -234,7 +235,7 @@ class RemainingCopiesTest {
         private void ask(String name, int incarnation, long repeated, List<String> others) {
             Member joiner = new Member(0, new MemberId(name, Long.MAX_VALUE / 4 + incarnation), Map.of(), Map.of());
             copies.asked(
-                    new JoinRequest(joiner, "", List.of(), List.of(), retained, others, repeated, LogPosition.NONE), 0);
+                    new JoinRequest(joiner, "", List.of(), List.of(), retained, others, repeated, LogPosition.NONE, FirstLog.NONE), 0);
         }
     }
 }

@@ -22,7 +22,6 @@ import org.consort.NodeSettings;
 import org.consort.host.ConsortNode;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.durable.storage.LogFiles;
-import org.consort.host.durable.storage.LogOwner;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -256,11 +255,6 @@ public final class SimMachine {
     /** Moves the group's folder away. No process may run. */
     public void moveLogAway() {
         disk.wipe();
-    }
-
-    /** Whether its disk has the file that identifies it as a voter. A node writes that file before its log. */
-    public boolean hasVoterDisk() {
-        return !LogOwner.isMissing(disk);
     }
 
     /** Does what {@code consort restore} does. */

@@ -172,7 +172,7 @@ final class Parts {
 
         // Changes of the stack and of its bundles.
         stackChange = new StackChange(
-                context, state, membership, epochs, paths, submissions, orderingWatchdog, pauses, silence);
+                context, state, membership, epochs, storage, paths, submissions, orderingWatchdog, pauses, silence);
         forcedChange = new ForcedStackChange(
                 context,
                 state,

@@ -1,5 +1,6 @@
 package org.consort.host.admission.join;
 
+import org.consort.spi.MalformedException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -163,7 +164,8 @@ public final class Joiner {
                 recovery.describe(),
                 List.copyOf(retained.mayHaveState()),
                 seed.round,
-                retained.position());
+                retained.position(),
+ context.notes().firstLog());
         peers.send(to, FrameKind.JOIN_REQUEST, request.write(new ByteWriter()), nowNanos);
     }
 
@@ -193,6 +195,7 @@ public final class Joiner {
             }
             case ELSEWHERE -> redirected(seed.get(), response);
             case ACCEPTED -> accepted(from, response);
+            case CATCH_UP -> beginFirstLog(from, response);
         }
         if (context.isJoining()) {
             askNext(nowNanos);
@@ -245,6 +248,20 @@ public final class Joiner {
             receiver = new StateReceiver(context, state, retained, models, peers, this, from, true);
             context.explain("this node's log is too old; waiting for the state of " + from);
         }
+    }
+
+    /** This node is a voter that has ended before it had a log, and the group can't admit it without its vote. */
+    private void beginFirstLog(MemberId from, JoinResponse response) {
+        if (recovery.hasLog() || !context.notes().firstLog().covers(response.copy())) {
+            throw new MalformedException("a snapshot for a log that this node has not agreed to begin");
+        } else if (context.notes().hasBackup()) {
+            backup.refuseToJoin(from);
+            return;
+        }
+        retainedRestart.refuseForce(from + " has the group's log, and is sending it to this node");
+        recovery.beginTransfer();
+        receiver = new StateReceiver(context, state, retained, models, peers, this, from, true);
+        context.explain("this node is a voter without a log; waiting for the state of " + from);
     }
 
     /** See {@link GroupRecovery#caughtUp}. */

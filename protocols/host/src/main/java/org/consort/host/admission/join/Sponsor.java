@@ -1,5 +1,6 @@
 package org.consort.host.admission.join;
 
+import org.consort.VoterId;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -127,6 +128,9 @@ public final class Sponsor implements MembershipListener {
         }
         if (sent && response.verdict() == Verdict.ACCEPTED) {
             accept(request, nowNanos);
+        } else if (sent && response.verdict() == Verdict.CATCH_UP) {
+            end(from);
+            beginCatchUp(request.joiner(), nowNanos);
         } else if (response.verdict() == Verdict.REFUSED) {
             LOG.info("group={} joiner={} refused=\"{}\"", context.name(), from, response.why());
         }
@@ -146,6 +150,12 @@ public final class Sponsor implements MembershipListener {
     }
 
     private JoinResponse response(JoinRequest request, long nowNanos) {
+        if (isMissingVoter(request)) {
+            return admission
+                    .refusal(request, state.view())
+                    .map(why -> respond(Verdict.REFUSED, why))
+                    .orElseGet(() -> respond(Verdict.CATCH_UP, ""));
+        }
         if (!context.isServing()) {
             return joiner.notInGroup(request);
         }
@@ -177,6 +187,17 @@ public final class Sponsor implements MembershipListener {
                             .orElse("the group has not yet removed an earlier incarnation of '" + id.name() + "'"));
         }
         return acceptOrDelay(request, nowNanos);
+    }
+
+    /**
+     * Whether the group is blocked, and the joiner is a voter that has never had a log. A blocked group admits nobody,
+     * so the joiner gets a snapshot, and then votes like a node that has restarted with its log.
+     */
+    private boolean isMissingVoter(JoinRequest request) {
+        return canCatchUp()
+                && !state.stalled().isEmpty()
+                && request.firstLog().covers(state.describe())
+                && state.voters().ids().contains(VoterId.of(request.joiner()));
     }
 
     /** The answer to a node that may join, but perhaps not now. */
@@ -244,13 +265,15 @@ public final class Sponsor implements MembershipListener {
     /** A node whose log is too old asks for a snapshot. If there is no transfer, its first credit tells it so. */
     public void onCatchUp(MemberId from, long nowNanos) {
         end(from);
-        replicas.find(from)
-                .filter(who -> canCatchUp() && transfers.size() < TRANSFER_LIMIT)
-                .ifPresent(who -> {
-                    StateSender outgoing = newTransfer(who, nowNanos);
-                    outgoing.isCatchUp = true;
-                    begin(outgoing, LogPosition.NONE);
-                });
+        replicas.find(from).ifPresent(who -> beginCatchUp(who, nowNanos));
+    }
+
+    private void beginCatchUp(Member to, long nowNanos) {
+        if (canCatchUp() && transfers.size() < TRANSFER_LIMIT) {
+            StateSender outgoing = newTransfer(to, nowNanos);
+            outgoing.isCatchUp = true;
+            begin(outgoing, LogPosition.NONE);
+        }
     }
 
     private boolean canCatchUp() {

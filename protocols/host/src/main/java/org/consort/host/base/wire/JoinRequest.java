@@ -20,6 +20,7 @@ import org.consort.spi.protocol.MemberCodec;
  *     that it was in no group; none if it does not remember
  * @param round the number in the last response of the node that is asked; 0 if there was none
  * @param position of the state from which it can continue if it receives the entries after it
+ * @param firstLog the log that it has agreed to begin, and has not begun
  */
 public record JoinRequest(
         Member joiner,
@@ -30,10 +31,11 @@ public record JoinRequest(
         List<String> others,
         long round,
 
-        LogPosition position) {
+        LogPosition position,
+        FirstLog firstLog) {
 
     /** The version of these frames. */
-    public static final int VERSION = 6;
+    public static final int VERSION = 7;
 
     public JoinRequest {
         protocols = List.copyOf(protocols);
@@ -48,7 +50,7 @@ public record JoinRequest(
         ViewCodec.texts(out, protocols);
         ViewCodec.texts(out, abstractions);
         ViewCodec.texts(copy.write(out), others);
-        return position.write(out.putLong(round));
+        return firstLog.write(position.write(out.putLong(round)));
     }
 
     public static JoinRequest read(ByteReader in) {
@@ -65,7 +67,8 @@ public record JoinRequest(
                 StateCopy.read(in),
                 ViewCodec.texts(in),
                 in.getLong(),
-                LogPosition.read(in));
+                LogPosition.read(in),
+ FirstLog.read(in));
         in.check(!request.copy.isMember(), "a join request of a member");
         in.atEnd();
         return request;

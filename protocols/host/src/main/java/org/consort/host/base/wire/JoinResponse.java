@@ -43,7 +43,9 @@ public record JoinResponse(
         /** The group knows this incarnation or a later one already: choose a greater one. */
         RENEW,
         /** The group runs on another transport than the one it was asked over: ask there. */
-        ELSEWHERE
+        ELSEWHERE,
+        /** The group is blocked and needs the joiner's vote. A snapshot for its {@link FirstLog} is on its way. */
+        CATCH_UP
     }
 
     public JoinResponse {

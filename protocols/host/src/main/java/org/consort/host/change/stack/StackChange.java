@@ -1,5 +1,7 @@
 package org.consort.host.change.stack;
 
+import org.consort.host.durable.storage.LogStorage;
+import org.consort.host.base.wire.FirstLog;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -72,6 +74,7 @@ public final class StackChange implements MembershipListener {
     private final GroupState state;
     private final Membership membership;
     private final Epochs epochs;
+    private final LogStorage storage;
     private final NetworkPaths paths;
     private final SubmissionQueue submissions;
     private final OrderingWatchdog orderingWatchdog;
@@ -88,6 +91,9 @@ public final class StackChange implements MembershipListener {
      */
     private final Map<Long, Outcome<StackChangeResult>> unstored = new HashMap<>();
 
+    /** For the answer that is due to a change from memory to disk: see {@link LogStorage#prepareFirstLog}. */
+    private @Nullable CompletableFuture<Optional<String>> diskFailure;
+
     private StackEntry.@Nullable Answer unsent;
     /** Number of the view in which an answer is due; 0 if none is. */
     private long answerDueInView;
@@ -99,6 +105,7 @@ public final class StackChange implements MembershipListener {
             GroupState state,
             Membership membership,
             Epochs epochs,
+            LogStorage storage,
             NetworkPaths paths,
             SubmissionQueue submissions,
             OrderingWatchdog orderingWatchdog,
@@ -108,6 +115,7 @@ public final class StackChange implements MembershipListener {
         this.state = state;
         this.membership = membership;
         this.epochs = epochs;
+        this.storage = storage;
         this.paths = paths;
         this.submissions = submissions;
         this.orderingWatchdog = orderingWatchdog;
@@ -252,6 +260,7 @@ public final class StackChange implements MembershipListener {
         }
         StackEntry.Proposal proposal = vote.pending().get();
         answerDueInView = view.number();
+        diskFailure = null;
         epochs.dropPrepared();
         migration.begin(proposal.token(), proposal.stack().transport());
     }
@@ -312,11 +321,21 @@ public final class StackChange implements MembershipListener {
                 .or(() -> state.stackOf(wanted, paths.at(wanted.transport()).orElseThrow()))
                 .orElseThrow();
         try {
-            return epochs.prepare(stack, view, context.now()) ? Optional.of(Readiness.READY) : Optional.empty();
+            return epochs.prepare(stack, view, context.now()) ? prepareDisk(stack) : Optional.empty();
         } catch (Exception | Error e) {
             LOG.error("CONSORT-H108 group={} stack=\"{}\" can't be created on this node", context.name(), wanted, e);
             return Optional.of(Readiness.refused(InstalledProtocol.describeFailure(stack.factory(), e)));
         }
+    }
+
+    private Optional<Readiness> prepareDisk(ResolvedStack stack) {
+        if (state.isDurable() || !stack.isDurable()) {
+            return Optional.of(Readiness.READY);
+        }
+        if (diskFailure == null) {
+            diskFailure = storage.prepareFirstLog(new FirstLog(state.view().timeline(), state.epoch() + 1));
+        }
+        return diskFailure.isDone() ? Optional.of(new Readiness(Blocking.join(diskFailure))) : Optional.empty();
     }
 
     /**

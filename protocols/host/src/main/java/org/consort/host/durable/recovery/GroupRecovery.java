@@ -569,7 +569,7 @@ public final class GroupRecovery implements MembershipListener {
 
     /** Why the state that the models have received must not replace this node's log; empty if it may. */
     public Optional<String> refusal() {
-        return hasLog() && !replicas.isOwnLogIncluded()
+        return hasLog() && replicas.own().exists() && !replicas.isOwnLogIncluded()
                 ? Optional.of("the other node's state lacks committed entries of this node's log")
                 : Optional.empty();
     }
@@ -700,6 +700,6 @@ public final class GroupRecovery implements MembershipListener {
 
     /** What this node has while it is not a member. */
     public StateCopy describe() {
-        return hasLog() ? replicas.own() : retained.describe();
+        return hasLog() && replicas.own().exists() ? replicas.own() : retained.describe();
     }
 }

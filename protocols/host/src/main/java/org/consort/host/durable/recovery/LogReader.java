@@ -1,5 +1,6 @@
 package org.consort.host.durable.recovery;
 
+import org.consort.host.base.wire.FirstLog;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +69,7 @@ final class LogReader {
             }
             long opener = context.notes().logOpener(context.self().incarnation(), disk.isPresent());
             disk.ifPresent(id -> context.useDisk(id, opener));
+            context.notes().firstLog(found.isEmpty() ? LogFiles.readFirstLog(storage.disk()) : FirstLog.NONE);
             context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
             context.execute(() -> {
                 unreadable.set("");

@@ -246,7 +246,9 @@ public final class Replicas {
 
     /** The models are about to get another node's state, or the log has been replaced with it. */
     void freeze(boolean freezes) {
-        own();
+        if (state.isDurable()) {
+            own();
+        }
         isFrozen = freezes;
     }
 

@@ -1,5 +1,8 @@
 package org.consort.host.durable.storage;
 
+import org.consort.spi.ByteWriter;
+import org.consort.spi.ByteReader;
+import org.consort.host.base.wire.FirstLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -27,6 +30,9 @@ public final class LogFiles {
     public static final String ASIDE = "aside-";
 
     /** An empty file that is there as long as there has to be a snapshot. */
+    /** Has the {@link FirstLog}, from the vote for a change to disk until the log exists. */
+    private static final String FIRST_LOG = "first-log";
+
     private static final String MARK = "has-log";
 
     private static final int SEGMENT_LIMIT_BYTES = Integer.MAX_VALUE - 64;
@@ -71,6 +77,8 @@ public final class LogFiles {
      * Deletes all epoch logs that have a snapshot. A crash in between leaves the newest ones, which are a valid log.
      */
     static void dropAll(Disk disk) throws IOException {
+        disk.delete(FIRST_LOG);
+        disk.forceNames();
         disk.delete(MARK);
         disk.forceNames();
         // Oldest first: a node with only an older log would vote in the next epoch as if it had never been there.
@@ -89,6 +97,29 @@ public final class LogFiles {
     /** Marks that a log exists. From now on, missing snapshots indicate corruption. */
     static void mark(Disk disk) throws IOException {
         touch(disk, MARK);
+        disk.delete(FIRST_LOG);
+    }
+
+    /** Records that this node is about to begin its first log. The record is stable when the call returns. */
+    static void writeFirstLog(Disk disk, FirstLog log) throws IOException {
+        disk.delete(FIRST_LOG);
+        try (Disk.Appender file = disk.create(FIRST_LOG)) {
+            file.write(ByteBuffer.wrap(log.write(new ByteWriter()).toBytes()));
+            file.force();
+        }
+        disk.forceNames();
+    }
+
+    /** Reads the record of {@link #writeFirstLog}. It is only meaningful if the disk has no log. */
+    public static FirstLog readFirstLog(Disk disk) throws IOException {
+        if (!disk.names().contains(FIRST_LOG)) {
+            return FirstLog.NONE;
+        }
+        try (InputStream in = disk.open(FIRST_LOG)) {
+            byte[] content = in.readNBytes(2 * Long.BYTES);
+            // If a crash has interrupted the write, the node has not voted for the change.
+            return content.length < 2 * Long.BYTES ? FirstLog.NONE : FirstLog.read(ByteReader.of(content));
+        }
     }
 
     /** Creates an empty file, unless it exists. */

@@ -1,5 +1,8 @@
 package org.consort.host.durable.storage;
 
+import java.util.concurrent.CompletableFuture;
+import org.consort.host.base.wire.FirstLog;
+import org.consort.Statistics;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.consort.Group.Condition.Kind;
-import org.consort.Statistics;
 import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.metrics.TimedDisk;
 import org.consort.host.base.runtime.Disk;
@@ -84,6 +86,26 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
 
     public LogOwner owner() {
         return new LogOwner(context.name(), context.voterId());
+    }
+
+    /**
+     * Gives the disk its identity as a voter, and records that it has no log yet. A member does so before it agrees to a
+     * change from memory to disk, so that it keeps its vote if it ends before its first snapshot is written.
+     *
+     * @return completes on the group's thread, with the reason if the disk can't be written
+     */
+    public CompletableFuture<Optional<String>> prepareFirstLog(FirstLog log) {
+        CompletableFuture<Optional<String>> failure = new CompletableFuture<>();
+        context.executors().storage().execute(() -> {
+            try {
+                owner().claim(disk);
+                LogFiles.writeFirstLog(disk, log);
+                context.execute(() -> failure.complete(Optional.empty()));
+            } catch (IOException | RuntimeException e) {
+                context.execute(() -> failure.complete(Optional.of("it can't write to " + disk.where() + ": " + e)));
+            }
+        });
+        return failure;
     }
 
     private void prepareWrite(boolean isNew) throws IOException {

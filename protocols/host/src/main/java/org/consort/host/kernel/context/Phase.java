@@ -12,7 +12,7 @@ public enum Phase {
     RECEIVING,
     /** It follows or campaigns with its log, and is not in the view yet. */
     RECOVERING,
-    /** It has a log, and receives a state that replaces it. */
+    /** It receives a state that replaces its log, or that begins the log that it has agreed to keep. */
     REPLACING,
     /** It is in the view. */
     SERVING,
@@ -22,7 +22,7 @@ public enum Phase {
     public boolean leadsTo(Phase next) {
         return switch (this) {
             case READING -> next == SEARCHING || next == RECOVERING || next == ENDED;
-            case SEARCHING -> next == RECEIVING || next == SERVING || next == ENDED;
+            case SEARCHING -> next == RECEIVING || next == REPLACING || next == SERVING || next == ENDED;
             case RECEIVING -> next == SEARCHING || next == SERVING || next == ENDED;
             case RECOVERING -> next == REPLACING || next == SERVING || next == ENDED;
             case REPLACING -> next == RECOVERING || next == SERVING || next == ENDED;

@@ -1,5 +1,6 @@
 package org.consort.host.kernel.context;
 
+import org.consort.host.base.wire.FirstLog;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -27,6 +28,7 @@ public final class RecoveryNotes {
     private long latestIncarnation;
     private long lastTimeline;
     private volatile boolean hasBackup;
+    private volatile FirstLog firstLog = FirstLog.NONE;
     private volatile boolean isLastViewLost;
     private volatile Set<String> others = Set.of();
 
@@ -145,6 +147,15 @@ public final class RecoveryNotes {
         boolean was = isRedirected;
         isRedirected = false;
         return was;
+    }
+
+    /** The log that this node had agreed to begin, if the present incarnation has found no log. */
+    public FirstLog firstLog() {
+        return firstLog;
+    }
+
+    public void firstLog(FirstLog found) {
+        firstLog = found;
     }
 
     /**

@@ -1,0 +1,165 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.database.Database;
+import org.consort.database.machine.DatabaseFactory;
+import org.consort.quorum.QuorumFactory;
+import org.consort.ring.RingFactory;
+import org.consort.testkit.sim.SimMachine;
+import org.consort.testkit.sim.SimSite;
+import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A voter that ends during the change from memory to disk keeps its vote. No other node without a log may vote. */
+class FirstLogTest {
+
+    private static final ProtocolStack DURABLE = ProtocolStack.of("quorum").with("storage", "durable");
+
+    private final SimSite site =
+            new SimSite(1, List.of(new RingFactory(), new QuorumFactory()), List.of(new DatabaseFactory()));
+    private final SimMachine a = site.machine("a");
+    private final SimMachine b = site.machine("b");
+    private final SimMachine c = site.machine("c");
+    private GroupSettings settings = GroupSettings.named("orders");
+
+    @AfterEach
+    void close() {
+        site.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 30, 60, 120, 250, 500})
+    void a_pair_heals_if_a_voter_loses_power_before_or_while_it_writes_its_first_snapshot(long afterMillis) {
+        beginChangeWithSlowDiskAtB();
+        pass(afterMillis);
+        b.kill(true);
+        b.start(settings);
+
+        awaitServing(a, b);
+        assertEquals(List.of(), group(a).status().missingVoters());
+    }
+
+    @Test
+    void the_voter_gets_the_state_from_a_node_that_has_restarted_with_its_log() {
+        beginChangeWithSlowDiskAtB();
+        b.kill(true);
+        pass(1_000);
+        a.kill(true);
+        Stream.of(a, b).forEach(machine -> machine.start(settings));
+
+        awaitServing(a, b);
+    }
+
+    @Test
+    void a_voter_with_a_lost_disk_does_not_take_its_vote() {
+        beginChangeWithSlowDiskAtB();
+        awaitServing(a, b);
+        b.kill(true);
+        b.moveLogAway();
+        b.start(settings);
+
+        assertStaysUnavailable(a, b);
+    }
+
+    @Test
+    void a_voter_that_has_deleted_its_log_does_not_revive_the_outdated_log_of_another_node() {
+        bootstrap(a, b, c);
+        ask(a, group -> group.admin().changeStack(DURABLE)).orThrow();
+        pass(1_000);
+        c.kill(false);
+        await(() -> group(a).view().size() == 2);
+        ask(a, group -> group.admin().changeStack(DURABLE.with("storage", "memory"))).orThrow();
+        pass(3_000);
+        Stream.of(a, b).forEach(machine -> machine.kill(false));
+        Stream.of(b, c).forEach(machine -> machine.start(settings));
+
+        assertStaysUnavailable(b, c);
+    }
+
+    @Test
+    void the_change_is_refused_if_a_member_can_not_write_to_its_disk() {
+        bootstrap(a, b);
+        b.breakDisk(true);
+        Outcome<?> outcome = ask(a, group -> group.admin().changeStack(DURABLE));
+
+        assertTrue(
+                outcome instanceof Outcome.NotExecuted<?> refusal && refusal.detail().contains("b can't: it can't write"),
+                outcome::toString);
+        awaitServing(a, b);
+    }
+
+    /** Returns when the durable epoch has begun, and b has no log yet. */
+    private void beginChangeWithSlowDiskAtB() {
+        bootstrap(a, b);
+        b.slowDisk(50);
+        a.execute(() -> group(a).admin().changeStack(DURABLE));
+        await(() -> group(a).stack().protocol().equals("quorum"));
+    }
+
+    private void bootstrap(SimMachine... machines) {
+        settings = settings.seeds(Stream.of(machines).map(SimMachine::address).toArray(String[]::new));
+        Stream.of(machines).forEach(machine -> machine.start(settings));
+        await(() -> areTogether(machines));
+        ask(a, group -> group.get(Database.class).create("stock")).orThrow();
+    }
+
+    private void awaitServing(SimMachine... machines) {
+        await(() -> areTogether(machines));
+        for (SimMachine machine : machines) {
+            ask(machine, group -> group.get(Database.class).create(machine.name())).orThrow();
+            assertTrue(group(machine).get(Database.class).tables().containsKey("stock"));
+        }
+    }
+
+    private void assertStaysUnavailable(SimMachine... machines) {
+        pass(30_000);
+        assertFalse(Stream.of(machines).anyMatch(each -> group(each).state() == Group.State.ACTIVE), this::describe);
+    }
+
+    private static boolean areTogether(SimMachine... machines) {
+        return Stream.of(machines)
+                .map(FirstLogTest::group)
+                .allMatch(group -> group.state() == Group.State.ACTIVE && group.view().size() == machines.length);
+    }
+
+    private static Group group(SimMachine machine) {
+        return machine.group().orElseThrow();
+    }
+
+    private <T> Outcome<T> ask(SimMachine machine, Function<Group, CompletableFuture<T>> request) {
+        CompletableFuture<Outcome<T>> outcome = new CompletableFuture<>();
+        machine.execute(() -> Outcome.of(request.apply(group(machine))).thenAccept(outcome::complete));
+        await(outcome::isDone);
+        return outcome.join();
+    }
+
+    private void await(BooleanSupplier isSo) {
+        for (int millis = 0; !isSo.getAsBoolean(); millis++) {
+            assertTrue(millis < 20_000, this::describe);
+            pass(1);
+        }
+    }
+
+    private void pass(long millis) {
+        site.clock().runUntil(site.clock().nowNanos() + millis * VirtualClock.MILLI);
+    }
+
+    private String describe() {
+        return OperatorRun.describe(List.of(a, b, c));
+    }
+}
