@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.View;
+import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +32,7 @@ class DiscoveryTest extends Scenarios {
     @Test
     @Tag("full")
     void five_nodes_that_start_at_once_and_are_known_bit_by_bit_bootstrap_one_group() {
-        for (long seed = 1; seed <= 300; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(600); seed++) {
             assertEquals(1, bootstrapped(seed, 3).size(), "groups bootstrapped with seed " + seed);
         }
     }
@@ -146,7 +147,7 @@ class DiscoveryTest extends Scenarios {
     @Tag("full")
     void a_wrong_address_blocks_the_bootstrapping_only_until_the_file_is_corrected(int millis, @TempDir Path folder)
             throws Exception {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(40); seed++) {
             Random random = new Random(seed);
             Path file = Files.writeString(folder.resolve("seeds"), "sim-a\nsim-b\nsim-c\nsim-gone\n");
             replaceCluster();
@@ -157,7 +158,7 @@ class DiscoveryTest extends Scenarios {
                 cluster.after(random.nextLong(5_000 * MILLI), () -> cluster.start(name));
             }
             cluster.run(5_000 + millis);
-            assertTrue(cluster.group("a").stateDetail().contains("sim-gone: no answer"), cluster.describe());
+            assertTrue(cluster.group("a").stateDetail().contains("waits for sim-gone"), cluster.describe());
 
             Files.writeString(file, "sim-a\nsim-b\nsim-c\n");
             long corrected = cluster.nowNanos();

@@ -487,8 +487,9 @@ class GroupIdentityTest extends Scenarios {
     @Test
     @Tag("full")
     void nodes_with_different_lists_of_seeds_become_one_group_or_say_what_to_correct() {
+        int seeds = Seeds.scaled(200, 20);
         int together = 0;
-        for (long seed = 1; seed <= 200; seed++) {
+        for (long seed = 1; seed <= seeds; seed++) {
             startWithDifferentSeeds(new Random(seed));
             cluster.run(60_000);
             if (cluster.groups.values().stream().anyMatch(group -> group.state() == Group.State.ACTIVE)) {
@@ -500,7 +501,7 @@ class GroupIdentityTest extends Scenarios {
                 }
             }
         }
-        assertTrue(together > 100, together + " of 200 became a group");
+        assertTrue(together > seeds / 2, together + " of " + seeds + " became a group");
     }
 
     /** If all that have left it out end, the joiner has to know that this member may still have the group's state. */
