@@ -23,6 +23,7 @@
     <module>standby</module>
     <module>etcd</module>
     <module>webconsole</module>
+    <module>flight-recorder</module>
     <module>micrometer</module>
     <module>shedlock</module>
     <module>spring-integration</module>
@@ -80,6 +81,12 @@
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-etcd</artifactId>
+      <version>${project.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-flight-recorder</artifactId>
       <version>${project.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>

@@ -46,7 +46,7 @@
           <bnd combine.self="override"><![CDATA[
 -noextraheaders: true
 -reproducible: true
-Import-Package: !org.jspecify.*, com.sun.management;resolution:=optional, jdk.jfr;resolution:=optional, javax.naming.*;resolution:=optional, *
+Import-Package: !org.jspecify.*, com.sun.management;resolution:=optional, javax.naming.*;resolution:=optional, *
 # Not an API: only consort-node imports them.
 -exportcontents: org.consort.host;org.consort.host.base.runtime;org.consort.host.kernel.modules;x-friends:=consort-node;-noimport:=true
 -fixupmessages: "*private references*";restrict:=warning;is:=ignore

@@ -218,6 +218,11 @@
       </dependency>
       <dependency>
         <groupId>org.consort</groupId>
+        <artifactId>consort-flight-recorder</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
         <artifactId>consort-webconsole</artifactId>
         <version>${project.version}</version>
       </dependency>

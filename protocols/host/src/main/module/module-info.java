@@ -4,7 +4,6 @@ module org.consort.host {
     requires java.management;
     requires static java.naming;
     requires static jdk.management;
-    requires static jdk.jfr;
     requires static org.jspecify;
 
     // Not an API. consort-junit and consort-testkit use these, usually from the class path.

@@ -62,6 +62,15 @@ public interface GroupListener {
     default void onStack(ProtocolStack stack, long epoch) {}
 
     /**
+     * Deliveries have resumed on this node after a change of the stack. Follows {@link #onStack}, unless the change was
+     * forced.
+     *
+     * @param pause the longest time between two deliveries, from the proposal of the change until now
+     */
+    @Provisional
+    default void onStackPause(ProtocolStack stack, long epoch, java.time.Duration pause) {}
+
+    /**
      * This node has started or stopped suspecting a member. A member is suspected when it is silent or makes no
      * progress. The suspicion may be wrong, and other members may not share it. Only the next view is authoritative.
      * Called soon after the event, at no defined position of the log.

@@ -16,11 +16,11 @@ class AddonsTest {
 
     /** "Standby" alone is also a way to replicate a service, and the JDK and Karaf have features too. */
     private static final Pattern NAMES = Pattern.compile("[Ss]cheduler|[\"/#]jobs?\\b|\\bJob|[Ee]tcd|ETCD|[Dd]eployer"
-            + "|springframework|shedlock|micrometer|\\b[Ff]eatures?\\b(?!\\()"
+            + "|springframework|shedlock|micrometer|\\bjfr\\b|flight.?recorder|\\b[Ff]eatures?\\b(?!\\()"
             + "|(consort[._-]|objects\\.|[/\"])standby|standby service");
 
     private static final Pattern ARTIFACTS = Pattern.compile(
-            "<artifactId>consort-(features|deployer|scheduler|standby|etcd|webconsole|spring|shedlock|micrometer)");
+            "<artifactId>consort-(features|deployer|scheduler|standby|etcd|webconsole|flight|spring|shedlock|micrometer)");
 
     /** The few files that know a name. None of them needs the add-on. */
     private static final Set<String> EXCEPTIONS = Set.of(

@@ -79,7 +79,7 @@ class DeploymentTest {
             assertEquals(0, healthCheck(home(0)), log(0));
             pods.get(0).stop();
         }
-        // The host is a bundle there, and the JVM writes calls into its events that a bundle does not see by itself.
+        // The add-on is a bundle there, and the JVM writes calls into its events that a bundle does not see by itself.
         Program.jdk("jfr", "print", "--events", "consort.*", recording)
                 .run()
                 .expect(0)

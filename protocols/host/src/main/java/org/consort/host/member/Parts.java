@@ -143,7 +143,7 @@ final class Parts {
         driver = new ProtocolDriver(context, epochs, peers, detector, submissions, pacer);
         state = new GroupState(
                 context, applier, epochs, paths, storage, new MissingMembers(peers), this::updatingModel);
-        pauses = new PauseMeter(context.name(), groupContext.counters().pauses()::add);
+        pauses = new PauseMeter(context.name(), context.status()::resumed);
         reads = new LinearizableReads(context, state, epochs, submissions);
         votes = new VoteAnswers(context, state, epochs, submissions);
         backpressure = new Backpressure(context, peers, sender, submissions, pacer);

@@ -8,27 +8,19 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class BlockedClock {
 
-    private final String group;
     private volatile long sinceNanos;
     private final AtomicLong pastNanos = new AtomicLong();
     private volatile boolean blocked;
-    private Runnable endEvent = () -> {};
-
-    public BlockedClock(String group) {
-        this.group = group;
-    }
 
     /** The group is blocked from now on, or no longer. */
-    public void setBlocked(boolean to, String why, long nowNanos) {
+    public void setBlocked(boolean to, long nowNanos) {
         if (to == blocked) {
             return;
         }
         if (to) {
             sinceNanos = nowNanos;
-            endEvent = FlightRecorder.blocked(group, why);
         } else {
             pastNanos.addAndGet(nowNanos - sinceNanos);
-            endEvent.run();
         }
         blocked = to;
     }

@@ -1,7 +1,7 @@
 package org.consort.host.base.metrics;
 
 import java.util.Optional;
-import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.consort.ProtocolStack;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,17 +20,17 @@ public final class PauseMeter {
     public record Change(long epoch, long index, ProtocolStack stack, ProtocolStack was) {}
 
     private final String group;
-    private final LongConsumer nanos;
+    private final ObjLongConsumer<Change> measured;
     private Optional<Change> made = Optional.empty();
     private boolean watching;
     private boolean warned;
     private long lastNanos;
     private long longestNanos;
 
-    /** @param nanos gets the length of each pause, on the group's thread */
-    public PauseMeter(String group, LongConsumer nanos) {
+    /** @param measured gets each change with the length of its pause in nanoseconds, on the group's thread */
+    public PauseMeter(String group, ObjLongConsumer<Change> measured) {
         this.group = group;
-        this.nanos = nanos;
+        this.measured = measured;
     }
 
     /** A proposal was delivered. */
@@ -68,10 +68,8 @@ public final class PauseMeter {
         longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
         lastNanos = nowNanos;
         if (made.isPresent()) {
-            long pause = longestNanos / 1000;
-            nanos.accept(longestNanos);
-            log(made.get(), pause + "µs");
-            FlightRecorder.stack(group, made.get().epoch(), made.get().stack().toString(), pause);
+            measured.accept(made.get(), longestNanos);
+            log(made.get(), longestNanos / 1000 + "µs");
             made = Optional.empty();
             watching = false;
         }

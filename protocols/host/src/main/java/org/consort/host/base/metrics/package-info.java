@@ -1,6 +1,5 @@
 /**
- * The counters and histograms of a group, and its events for Java Flight Recorder. The counters outlive the
- * incarnations of the member.
+ * The counters and histograms of a group. The counters outlive the incarnations of the member.
  *
  * <p>Read {@link org.consort.host.base.metrics.GroupCounters} first.
  */

@@ -23,8 +23,8 @@ import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.base.metrics.BlockedClock;
 import org.consort.host.base.metrics.Conditions;
-import org.consort.host.base.metrics.FlightRecorder;
 import org.consort.host.base.metrics.GroupCounters;
+import org.consort.host.base.metrics.PauseMeter;
 import org.consort.host.base.network.MemberExecutor;
 import org.consort.host.base.runtime.Callbacks;
 import org.consort.host.base.runtime.Listeners;
@@ -78,7 +78,7 @@ public final class GroupStatus {
     private final GroupCounters counters;
     private final Listeners listeners = new Listeners();
     private final Map<String, ProtocolFailure> failures = new ConcurrentHashMap<>();
-    private final BlockedClock blocked;
+    private final BlockedClock blocked = new BlockedClock();
     private final CompletableFuture<View> joined;
     private volatile Status status = new Status(
             State.JOINING,
@@ -110,7 +110,6 @@ public final class GroupStatus {
         this.transport = stack.transport();
         this.callbacks = callbacks;
         this.counters = counters;
-        this.blocked = new BlockedClock(name);
         this.joined = callbacks.future();
     }
 
@@ -205,7 +204,7 @@ public final class GroupStatus {
 
     /** The member has ended. */
     public void ended(long nowNanos) {
-        blocked.setBlocked(false, "", nowNanos);
+        blocked.setBlocked(false, nowNanos);
         member = null;
         // The conditions of the models stay until the state changes, so that the node does not look ready meanwhile.
         Supplier<List<Condition>> ofModels = status.state() == State.ACTIVE ? status.ofModels() : List::of;
@@ -228,7 +227,6 @@ public final class GroupStatus {
         announcedWhy = why;
         warningDueNanos = OptionalLong.empty();
         statistics(ofProtocol);
-        FlightRecorder.view(name, first);
         callbacks.execute(() -> {
             listeners.view(first);
             listeners.state(State.ACTIVE, why);
@@ -246,6 +244,13 @@ public final class GroupStatus {
         epoch = begun;
         statistics(ofProtocol);
         callbacks.execute(() -> listeners.each(l -> l.onStack(on, begun)));
+    }
+
+    /** Deliveries have resumed after a change of the stack. */
+    public void resumed(PauseMeter.Change change, long pauseNanos) {
+        counters.pauses().add(pauseNanos);
+        callbacks.execute(() ->
+                listeners.each(l -> l.onStackPause(change.stack(), change.epoch(), Duration.ofNanos(pauseNanos))));
     }
 
     /** The last stack with another protocol than this one that has run at this node. */
@@ -292,7 +297,6 @@ public final class GroupStatus {
 
     public void installed(View next) {
         view = next;
-        FlightRecorder.view(name, next);
         callbacks.execute(() -> listeners.view(next));
     }
 
@@ -324,7 +328,7 @@ public final class GroupStatus {
         announcedWhy = why;
         MemberExecutor clock = member;
         if (clock != null) {
-            blocked.setBlocked(state == State.BLOCKED, why, clock.nowNanos());
+            blocked.setBlocked(state == State.BLOCKED, clock.nowNanos());
         }
         if (before != state || state == State.ACTIVE && !same) {
             callbacks.execute(() -> listeners.state(state, why));

@@ -3,7 +3,6 @@ package org.consort.host.kernel.peers;
 import java.util.ArrayList;
 import java.util.List;
 import org.consort.MemberId;
-import org.consort.host.base.metrics.FlightRecorder;
 import org.consort.host.base.metrics.GroupCounters.Count;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.host.kernel.context.HostSettings;
@@ -48,7 +47,6 @@ public final class FailureDetector {
     /** The failure detector has started or stopped suspecting a member. */
     public void changed(MemberId member, boolean suspected, String why) {
         LOG.info("group={} member={} suspected={} why=\"{}\"", context.name(), member, suspected, why);
-        FlightRecorder.suspicion(context.name(), member, suspected, why);
         if (suspected) {
             context.counters().add(Count.SUSPICIONS);
         }

@@ -16,7 +16,7 @@ class PauseMeterTest {
             new PauseMeter.Change(2, 10, ProtocolStack.of("quorum"), ProtocolStack.of("ring"));
 
     private final List<Long> pauses = new ArrayList<>();
-    private final PauseMeter meter = new PauseMeter("orders", pauses::add);
+    private final PauseMeter meter = new PauseMeter("orders", (change, nanos) -> pauses.add(nanos));
 
     @Test
     void a_pause_is_the_longest_time_between_two_deliveries_from_the_proposal_to_the_new_epoch() {

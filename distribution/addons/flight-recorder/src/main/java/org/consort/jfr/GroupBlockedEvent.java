@@ -1,4 +1,4 @@
-package org.consort.host.base.metrics;
+package org.consort.jfr;
 
 import jdk.jfr.Category;
 import jdk.jfr.Description;
@@ -21,22 +21,12 @@ final class GroupBlockedEvent extends Event {
     @Label("Why")
     String why = "";
 
-    static Runnable begun(String group, String why) {
+    /** Begins the event; {@link #commit} ends it. */
+    static GroupBlockedEvent begun(String group, String why) {
         GroupBlockedEvent event = new GroupBlockedEvent();
-        if (!event.isEnabled()) {
-            return () -> {};
-        }
         event.group = group;
         event.why = why;
         event.begin();
-        return event::finish;
-    }
-
-    private void finish() {
-        try {
-            commit();
-        } catch (LinkageError e) {
-            FlightRecorder.lost(e);
-        }
+        return event;
     }
 }

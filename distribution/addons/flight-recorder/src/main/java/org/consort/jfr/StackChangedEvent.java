@@ -1,4 +1,4 @@
-package org.consort.host.base.metrics;
+package org.consort.jfr;
 
 import jdk.jfr.Category;
 import jdk.jfr.Description;

@@ -1,0 +1,62 @@
+package org.consort.jfr;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
+import org.consort.Group;
+import org.consort.ProtocolStack;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("full")
+class EventRecorderTest {
+
+    @RegisterExtension
+    private final ConsortExtension cluster = ConsortExtension.withMembers(3);
+
+    @Test
+    void a_recording_has_views_stack_changes_suspicions_and_the_time_for_which_the_group_was_blocked(
+            @TempDir Path folder) throws Exception {
+        Group c = cluster.group("c");
+        Path file = folder.resolve("consort.jfr");
+        try (Recording recording = new Recording()) {
+            recording.start();
+            EventRecorder.record(c);
+            c.admin().changeStack(ProtocolStack.of("quorum")).get();
+            c.submit(ByteBuffer.allocate(1)).get();
+            cluster.cut("c");
+            cluster.awaitState("c", Group.State.BLOCKED);
+            cluster.awaitView("a", "b");
+            cluster.heal();
+            cluster.awaitView("a", "b", "c");
+            // Its future completes on the callback thread, after the listeners have got all earlier events.
+            c.submit(ByteBuffer.allocate(1)).get();
+            recording.dump(file);
+        }
+
+        List<RecordedEvent> events = RecordingFile.readAllEvents(file);
+        assertEquals(c.name(), first(events, "ViewInstalled").getString("group"));
+        assertEquals(2, first(events, "StackChanged").getLong("epoch"));
+        assertTrue(first(events, "StackChanged").getDuration("pause").compareTo(Duration.ZERO) > 0);
+        assertTrue(first(events, "Suspicion").getBoolean("suspected"));
+        assertTrue(first(events, "GroupBlocked").getDuration().compareTo(Duration.ZERO) > 0);
+    }
+
+    private static RecordedEvent first(List<RecordedEvent> events, String name) {
+        return events.stream()
+                .filter(event -> event.getEventType().getName().equals("consort." + name))
+                .min(Comparator.comparing(RecordedEvent::getStartTime))
+                .orElseThrow(() -> new AssertionError("the recording has no event " + name));
+    }
+}
