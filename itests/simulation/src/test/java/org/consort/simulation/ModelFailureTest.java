@@ -210,7 +210,6 @@ class ModelFailureTest extends Scenarios {
         cluster.extraModels = List.of(AddedModelTest.LATE);
         cluster.startAll("a");
         cluster.submit("a", "before");
-        Group failed = cluster.group("a");
         Closeable fault = breakDisk("a");
         cluster.jvm("a").hold(RESCUE_OF_LATE);
         late("a").add("boom");
@@ -251,7 +250,6 @@ class ModelFailureTest extends Scenarios {
     void a_blocked_listener_does_not_delay_the_handover_of_a_failed_member() throws IOException {
         cluster.startAll("a");
         cluster.submit("a", "before");
-        Group failed = cluster.group("a");
         Closeable fault = breakDisk("a");
         cluster.jvm("a").hold("callbacks");
         cluster.history("a").add("boom");
