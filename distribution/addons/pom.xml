@@ -20,6 +20,7 @@
     <module>features/commands</module>
     <module>scheduler/api</module>
     <module>scheduler/service</module>
+    <module>scheduler/commands</module>
     <module>standby</module>
     <module>etcd</module>
     <module>webconsole</module>
@@ -69,6 +70,12 @@
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-scheduler</artifactId>
+      <version>${project.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-scheduler-commands</artifactId>
       <version>${project.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>

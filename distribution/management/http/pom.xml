@@ -111,7 +111,7 @@
         </dependency>
         <dependency>
           <groupId>org.consort</groupId>
-          <artifactId>consort-scheduler</artifactId>
+          <artifactId>consort-scheduler-commands</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
         </dependency>

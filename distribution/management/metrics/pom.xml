@@ -130,7 +130,7 @@
       <dependencies>
         <dependency>
           <groupId>org.consort</groupId>
-          <artifactId>consort-scheduler</artifactId>
+          <artifactId>consort-scheduler-commands</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
         </dependency>

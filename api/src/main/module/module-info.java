@@ -29,6 +29,7 @@ module org.consort.api {
             org.consort.memory,
             org.consort.models,
             org.consort.objects,
+            org.consort.scheduler,
             org.consort.tcp,
             org.consort.testkit;
     exports org.consort.internal.osgi to

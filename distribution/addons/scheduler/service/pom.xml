@@ -50,10 +50,6 @@
       <artifactId>consort-scheduler-api</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
-      <artifactId>consort-commands</artifactId>
-    </dependency>
     <!-- The tests run complete nodes. -->
     <dependency>
       <groupId>org.consort</groupId>
@@ -83,17 +79,6 @@
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-junit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Only the jar of the commands contains these, and 'mvn test' builds no jars. -->
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>commons-cli</groupId>
-      <artifactId>commons-cli</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

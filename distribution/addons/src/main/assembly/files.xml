@@ -41,4 +41,14 @@
       </includes>
     </dependencySet>
   </dependencySets>
+  <fileSets>
+    <fileSet>
+      <directory>scheduler/service/src/main/systemd</directory>
+      <outputDirectory>deployment/systemd</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>standby/src/main/systemd</directory>
+      <outputDirectory>deployment/systemd</outputDirectory>
+    </fileSet>
+  </fileSets>
 </assembly>

@@ -111,7 +111,7 @@ class StructureTest {
         for (JavaClass type : Repository.modules(
                         module -> module.path()
                                 .matches(
-                                        "distribution/management/(commands|http)|distribution/addons/(standby|features/commands|scheduler/service)"))
+                                        "distribution/management/(commands|http)|distribution/addons/(standby|features/commands|scheduler/commands)"))
                 .stream()
                 .flatMap(module -> all.get(module).stream())
                 .filter(type -> type.getPackageName().matches(".*\\.(commands|http|standby)"))

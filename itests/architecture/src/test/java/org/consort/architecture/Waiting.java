@@ -23,9 +23,7 @@ final class Waiting {
     }
 
     static List<String> violations(JavaClasses classes) {
-        // Handlers of requests run on the threads of the server.
         return classes.stream()
-                .filter(type -> !type.getPackageName().endsWith(".commands"))
                 .filter(type -> !WAITERS.contains(type.getName()))
                 .flatMap(type -> type.getAccessesFromSelf().stream())
                 .filter(access -> METHODS.contains(access.getName())

@@ -95,7 +95,7 @@ public final class Main {
                 return installed.with(offered);
             }
         } catch (IOException e) {
-            advice += ", except for those that only the node has: " + e.getMessage();
+            advice += "; those of bundles in deploy/ need a node that answers";
         }
         if (isKnownVerb) {
             return installed;
