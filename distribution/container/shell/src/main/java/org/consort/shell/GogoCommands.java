@@ -66,11 +66,12 @@ public final class GogoCommands {
     private void update() {
         List<String> verbs = Stream.concat(catalogue().verbs().stream(), Stream.of("backup", "help", "status"))
                 .toList();
-        for (String verb : List.copyOf(registrations.keySet())) {
+        registrations.forEach((verb, registration) -> {
             if (!verbs.contains(verb)) {
-                registrations.remove(verb).unregister();
+                registrations.remove(verb);
+                registration.unregister();
             }
-        }
+        });
         for (String verb : verbs) {
             if (!registrations.containsKey(verb)) {
                 registrations.put(verb, register(verb));
