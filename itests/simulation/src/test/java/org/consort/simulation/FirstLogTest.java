@@ -103,6 +103,22 @@ class FirstLogTest {
         awaitServing(a, b);
     }
 
+    @Test
+    void the_change_is_not_done_before_the_state_is_on_disk() {
+        bootstrap(a);
+        a.slowDisk(50);
+        CompletableFuture<Object> change = new CompletableFuture<>();
+        a.execute(() -> group(a).admin().changeStack(DURABLE).thenAccept(change::complete));
+        await(() -> group(a).stack().protocol().equals("quorum"));
+        a.breakDisk(true);
+        pass(750);
+        assertFalse(change.isDone());
+
+        a.breakDisk(false);
+        await(change::isDone);
+        awaitServing(a);
+    }
+
     /** Returns when the durable epoch has begun, and b has no log yet. */
     private void beginChangeWithSlowDiskAtB() {
         bootstrap(a, b);

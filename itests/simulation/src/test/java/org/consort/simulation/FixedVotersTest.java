@@ -214,25 +214,6 @@ class FixedVotersTest {
     }
 
     @Test
-    void a_change_to_disk_is_not_done_before_the_state_is_on_disk() {
-        ProtocolStack quorum = ProtocolStack.of("quorum");
-        CompletableFuture<Object> change = new CompletableFuture<>();
-        new DurableScenario(1, 1)
-                .then(new Fault.ChangeStack("a", quorum.with("storage", "memory")))
-                .then(new Fault.DiskFull("a", 750), 10)
-                .expect(
-                        "a",
-                        "no result yet",
-                        group -> group.admin()
-                                .changeStack(quorum.with("storage", "durable"))
-                                .thenAccept(change::complete),
-                        outcome -> !outcome.isDone())
-                .serves("a")
-                .expect("a", "a result", group -> change, Outcome::isDone)
-                .run();
-    }
-
-    @Test
     void a_change_to_disk_is_refused_if_a_member_has_no_space() {
         ProtocolStack quorum = ProtocolStack.of("quorum");
         new DurableScenario(1, 2)

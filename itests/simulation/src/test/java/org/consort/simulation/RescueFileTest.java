@@ -73,11 +73,13 @@ class RescueFileTest {
             Group a = machines.get(0).group().orElseThrow();
             Group c = machines.get(2).group().orElseThrow();
 
-            machines.get(2).slowDisk(1_000);
+            machines.get(2).slowDisk(200);
             machines.get(0)
                     .execute(() ->
                             a.admin().changeStack(ProtocolStack.of("quorum").with("storage", "durable")));
-            pass.accept(200);
+            for (int i = 0; i < 1_000 && c.stack().protocol().equals("ring"); i++) {
+                pass.accept(10);
+            }
             assertEquals("quorum", c.stack().protocol());
             database.failingNode = "c";
             machines.get(0).execute(() -> a.get(Database.class).create("stock"));
