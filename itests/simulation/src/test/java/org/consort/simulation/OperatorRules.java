@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import org.consort.host.ConsortNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -157,31 +158,43 @@ final class OperatorRules {
     }
 
     private static CompletableFuture<?> submit(Group group, Request kind, String name) {
+        try {
+            return request(group, kind, name);
+        } catch (NotExecutedException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static CompletableFuture<?> request(Group group, Request kind, String name) {
         return switch (kind) {
-            case DATABASE -> group.get(Database.class).create(name);
-            case MEMORY -> group.get(Memory.class).create(name, 8);
-            case CONTROL -> change(group.get(Control.class), name);
-            case EQUILIBRIUM -> group.get(Equilibrium.class).open(name, new MaxMap());
+            case DATABASE -> model(group, Database.class).create(name);
+            case MEMORY -> model(group, Memory.class).create(name, 8);
+            case CONTROL -> change(model(group, Control.class), name);
+            case EQUILIBRIUM -> model(group, Equilibrium.class).open(name, new MaxMap());
             case MESSAGE -> group.submit(ByteBuffer.allocate(100));
         };
     }
 
     private static CompletableFuture<?> change(Control control, String type) {
-        try {
-            control.register(type, (InlineHandler) execution -> Handler.EMPTY);
-        } catch (NotExecutedException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        control.register(type, (InlineHandler) execution -> Handler.EMPTY);
         return control.submit(Change.of(type, ""));
+    }
+
+    /** A container that has started without a model has no service for that model, so its clients are refused. */
+    private static <T> T model(Group group, Class<T> type) {
+        if (!ConsortNode.models(group).containsKey(type)) {
+            throw new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "there is no " + type.getName()).exception();
+        }
+        return group.get(type);
     }
 
     /** The writes in a node's models; empty while it lacks one of them. */
     private static Optional<Set<String>> read(Group group) {
         try {
-            Set<String> names = new TreeSet<>(group.get(Database.class).tables().keySet());
-            names.addAll(group.get(Memory.class).regions().keySet());
-            names.addAll(group.get(Equilibrium.class).agreements().keySet());
-            group.get(Control.class).history().records().stream()
+            Set<String> names = new TreeSet<>(model(group, Database.class).tables().keySet());
+            names.addAll(model(group, Memory.class).regions().keySet());
+            names.addAll(model(group, Equilibrium.class).agreements().keySet());
+            model(group, Control.class).history().records().stream()
                     .map(HistoryRecord::type)
                     .forEach(names::add);
             return Optional.of(names);
