@@ -30,42 +30,48 @@
   </scm>
 
   <modules>
+    <!-- The API. -->
     <module>api</module>
-    <module>itests/certificates</module>
-    <module>itests/processes</module>
+    <!-- Protocols. -->
     <module>protocols/host</module>
-    <module>distribution/container/node</module>
-    <module>itests/testkit</module>
     <module>protocols/ring</module>
     <module>protocols/quorum</module>
-    <module>distribution/examples/ratis</module>
     <module>protocols/views</module>
-    <module>itests/junit</module>
+    <!-- Transports. -->
     <module>transports/links</module>
     <module>transports/tcp</module>
     <module>transports/aeron</module>
+    <!-- Abstractions. -->
     <module>abstractions/models</module>
-    <module>abstractions/control</module>
     <module>abstractions/database</module>
-    <module>abstractions/equilibrium</module>
-    <module>abstractions/collectives</module>
     <module>abstractions/memory</module>
+    <module>abstractions/control</module>
+    <module>abstractions/equilibrium</module>
     <module>abstractions/services</module>
+    <module>abstractions/collectives</module>
     <module>abstractions/objects</module>
-    <module>itests/simulation</module>
-    <module>itests/benchmarks</module>
-    <module>distribution/management/monitoring</module>
-    <module>distribution/management/commands</module>
+    <!-- The distribution. The profile "addons" has its add-ons. -->
+    <module>distribution/container/node</module>
     <module>distribution/container/launcher</module>
     <module>distribution/container/shell</module>
+    <module>distribution/container/osgi</module>
+    <module>distribution/management/monitoring</module>
+    <module>distribution/management/commands</module>
     <module>distribution/management/http</module>
     <module>distribution/management/metrics</module>
     <module>distribution/management/console</module>
-    <module>distribution/demo</module>
     <module>distribution/maven/embedded</module>
-    <module>distribution/container/osgi</module>
     <module>distribution/maven/bom</module>
+    <module>distribution/examples/ratis</module>
+    <module>distribution/demo</module>
     <module>distribution</module>
+    <!-- The test kit and the integration tests. -->
+    <module>itests/certificates</module>
+    <module>itests/processes</module>
+    <module>itests/testkit</module>
+    <module>itests/junit</module>
+    <module>itests/simulation</module>
+    <module>itests/benchmarks</module>
     <module>itests/containers</module>
     <!-- Last, because it checks the output of all other modules. -->
     <module>itests/architecture</module>

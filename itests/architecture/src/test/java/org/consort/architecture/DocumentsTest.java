@@ -98,6 +98,20 @@ class DocumentsTest {
     }
 
     @Test
+    void the_readme_of_each_top_level_folder_names_all_its_modules() {
+        List<String> missing = new ArrayList<>();
+        for (Module module : Repository.modules()) {
+            String[] path = module.path().split("/", 2);
+            String readme = Repository.text(Repository.root().resolve(path[0]).resolve("README.md"));
+            if (path.length > 1 && !readme.contains("`" + path[1] + "`")) {
+                missing.add(module.path());
+            }
+        }
+
+        assertEquals(List.of(), missing);
+    }
+
+    @Test
     void the_readme_is_short() {
         int words = readme().replaceAll("(?s)<!--.*?-->|```.*?```", "").strip().split("\\s+").length;
 
@@ -209,6 +223,10 @@ class DocumentsTest {
         for (String name : List.of("README.md", "CONTRIBUTING.md", "CHANGELOG.md")) {
             found.add(root.resolve(name));
         }
+        Repository.modules().stream()
+                .map(module -> root.resolve(module.path().split("/")[0]).resolve("README.md"))
+                .distinct()
+                .forEach(found::add);
         Module.files(root.resolve("docs")).stream()
                 .filter(file -> file.toString().endsWith(".md"))
                 .forEach(found::add);
