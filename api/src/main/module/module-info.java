@@ -9,6 +9,7 @@ module org.consort.api {
     exports org.consort.memory;
     exports org.consort.service;
     exports org.consort.spi;
+    exports org.consort.spi.access;
     exports org.consort.spi.memory;
     exports org.consort.spi.model;
     exports org.consort.spi.protocol;

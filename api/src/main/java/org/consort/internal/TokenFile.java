@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /**
  * The tokens of clients, from a file of lines {@code NAME = TOKEN}, or {@code NAME:ROLE = TOKEN} for less than all

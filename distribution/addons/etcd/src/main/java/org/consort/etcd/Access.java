@@ -3,7 +3,7 @@ package org.consort.etcd;
 import java.util.List;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /**
  * What a client may do.

@@ -14,7 +14,7 @@ import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.TableInfo;
 import org.consort.monitoring.Inventory;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 

@@ -15,7 +15,7 @@ import org.consort.commands.Problem;
 import org.consort.commands.Refusals;
 import org.consort.commands.Route;
 import org.consort.database.Key;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /**
  * Lists and moves standby services. Their candidates need no routes of their own: they use transactions on the rows

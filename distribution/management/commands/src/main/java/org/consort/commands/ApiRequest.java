@@ -17,7 +17,7 @@ import org.consort.SecurityLevel;
 import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.VoterId;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /** The sender of a request, and its connection. */
 public interface Caller {

@@ -22,7 +22,7 @@ import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionStep;
 import org.consort.monitoring.Inventory;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /**
  * The database as one client may use it. Each method checks every table and lock that its request names, and throws a

@@ -16,7 +16,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
 import org.consort.View;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /** Groups, their stacks and voters, and messages to them. */
 final class GroupHandlers {

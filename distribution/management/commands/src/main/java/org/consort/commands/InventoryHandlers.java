@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consort.monitoring.Inventory;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /** The lists of the console. */
 final class InventoryHandlers {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.consort.Group;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /**
  * A list that an {@link Extension} adds to {@code /v1/groups/{group}/inventory}. The node sorts, searches and pages it.

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

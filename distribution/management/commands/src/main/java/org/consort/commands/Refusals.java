@@ -1,7 +1,7 @@
 package org.consort.commands;
 
 import org.consort.Outcome;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /** The responses to requests that were not carried out, or whose outcome is unknown, in consistent words. */
 public final class Refusals {

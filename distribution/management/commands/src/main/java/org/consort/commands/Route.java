@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /**
  * An operation of a node, with its access rule. The node checks the client's token and role before it calls the

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.consort.internal.NameSuggestions;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /** Operations of a node. {@code docs/openapi.yaml} describes those of the distribution. Immutable. */
 public final class Routes {

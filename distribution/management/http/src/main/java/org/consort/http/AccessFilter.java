@@ -18,7 +18,7 @@ import org.consort.commands.ApiResponse;
 import org.consort.commands.Problem;
 import org.consort.commands.Refusals;
 import org.consort.internal.TokenFile;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.servlet.context.ServletContextHelper;
 import org.osgi.service.servlet.whiteboard.Preprocessor;

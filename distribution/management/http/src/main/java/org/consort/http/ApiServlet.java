@@ -18,7 +18,7 @@ import org.consort.commands.Refusals;
 import org.consort.commands.Route;
 import org.consort.commands.Routes;
 import org.consort.commands.StreamedBody;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.consort.commands.Caller;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /** A client whose request has passed the {@link AccessFilter}. */
 record HttpCaller(HttpServletRequest request, Duration timeout, AuditLog log, Exchanges exchanges) implements Caller {

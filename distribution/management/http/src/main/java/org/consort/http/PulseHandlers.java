@@ -17,7 +17,7 @@ import org.consort.commands.Json;
 import org.consort.commands.Problem;
 import org.consort.commands.Query;
 import org.consort.commands.Route;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

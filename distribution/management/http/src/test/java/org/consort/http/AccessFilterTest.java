@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.commands.Problem;
 import org.consort.internal.TokenFile;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

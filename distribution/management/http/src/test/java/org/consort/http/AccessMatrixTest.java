@@ -35,7 +35,7 @@ import org.consort.internal.Utf8;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.junit.ConsortExtension;
 import org.consort.monitoring.Inventory;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

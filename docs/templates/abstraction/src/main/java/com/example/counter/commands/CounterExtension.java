@@ -9,7 +9,7 @@ import org.consort.commands.Command;
 import org.consort.commands.Extension;
 import org.consort.commands.Outcomes;
 import org.consort.commands.Route;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 import org.osgi.service.component.annotations.Component;
 
 /** Makes the counter available to HTTP clients, the shell and the command line. */

@@ -14,7 +14,7 @@ import org.consort.feature.Deployment;
 import org.consort.feature.FeatureDefinition;
 import org.consort.feature.FeatureSet;
 import org.consort.feature.Features;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 
 /**
  * Shows the features of a group, and their deployments, from this node's replica. {@link DeploymentHandlers} changes

@@ -17,7 +17,7 @@ import org.consort.feature.FeatureReader;
 import org.consort.feature.Features;
 import org.consort.feature.MemberStatus;
 import org.consort.monitoring.Inventory;
-import org.consort.spi.Role;
+import org.consort.spi.access.Role;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;

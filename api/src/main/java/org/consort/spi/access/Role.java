@@ -1,13 +1,11 @@
-package org.consort.spi;
+package org.consort.spi.access;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.consort.Provisional;
 
 /** What the client with a token may do. Each role includes those before it. */
-@Provisional
 public enum Role {
     /** Sees metrics, health, and the state of groups, but no data. */
     READ,
