@@ -52,6 +52,10 @@ class LogCodesTest {
                 List.of(),
                 bare,
                 "warnings without a code: take the next free one, and explain it in docs/reference/log-codes.md");
+        if (!Repository.hasAddons()) {
+            // The codes of the Spring Boot starter.
+            listed.removeIf(code -> code.startsWith("CONSORT-B"));
+        }
         assertTrue(said.size() > 40, said.toString());
         assertEquals(
                 List.copyOf(said), listed.stream().sorted().toList(), "docs/reference/log-codes.md has each code once");
