@@ -186,7 +186,7 @@ public final class StubGroup implements Group, GroupAdmin, GroupSpi {
 
     @Override
     public Statistics statistics() {
-        return Statistics.NONE;
+        return Statistics.builder().put("entries", 0).put("bytes", 0).build();
     }
 
     @Override
