@@ -16,6 +16,7 @@
   <properties>
     <pax-logging.version>2.3.2</pax-logging.version>
     <folder>${project.build.directory}/consort-osgi</folder>
+    <addon.models/>
     <addon.requirements/>
   </properties>
 
@@ -322,6 +323,7 @@
         </file>
       </activation>
       <properties>
+        <addon.models>, features</addon.models>
         <addon.requirements>, bnd.identity;id=consort-features</addon.requirements>
       </properties>
       <dependencies>

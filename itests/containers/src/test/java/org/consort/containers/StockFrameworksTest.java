@@ -236,7 +236,9 @@ class StockFrameworksTest {
     }
 
     private static String step(String page, String name) throws IOException {
-        return find(page, "(?s)<!-- " + name + " -->\n```\\w*\n(.*?)```");
+        String script = find(page, "(?s)<!-- " + name + " -->\n```\\w*\n(.*?)```");
+        // The guide's list of models includes the one from the add-ons.
+        return ConsortScript.hasAddons() ? script : script.replace(" features,", "");
     }
 
     private static String find(String page, String pattern) throws IOException {
