@@ -165,7 +165,7 @@ public final class Joiner {
                 List.copyOf(retained.mayHaveState()),
                 seed.round,
                 retained.position(),
- context.notes().firstLog());
+ recovery.firstLog());
         peers.send(to, FrameKind.JOIN_REQUEST, request.write(new ByteWriter()), nowNanos);
     }
 
@@ -252,7 +252,7 @@ public final class Joiner {
 
     /** This node is a voter that has ended before it had a log, and the group can't admit it without its vote. */
     private void beginFirstLog(MemberId from, JoinResponse response) {
-        if (recovery.hasLog() || !context.notes().firstLog().covers(response.copy())) {
+        if (recovery.hasLog() || !recovery.firstLog().covers(response.copy())) {
             throw new MalformedException("a snapshot for a log that this node has not agreed to begin");
         } else if (context.notes().hasBackup()) {
             backup.refuseToJoin(from);

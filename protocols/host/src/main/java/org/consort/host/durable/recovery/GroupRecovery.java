@@ -1,5 +1,6 @@
 package org.consort.host.durable.recovery;
 
+import org.consort.host.base.wire.FirstLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -696,6 +697,11 @@ public final class GroupRecovery implements MembershipListener {
     /** Like {@link #hasLog}, and the models have the state of that log. */
     public boolean isSeeking() {
         return context.phase() == Phase.RECOVERING && !state.isEpochEnding();
+    }
+
+    /** The log that this node has agreed to begin, if it had no log when this member started. */
+    public FirstLog firstLog() {
+        return reader.firstLog();
     }
 
     /** What this node has while it is not a member. */

@@ -46,6 +46,7 @@ final class LogReader {
     private final LogStorage storage;
     private final RetainedState retained;
     private final Conditions.Source unreadable;
+    private volatile FirstLog firstLog = FirstLog.NONE;
 
     LogReader(MemberContext context, LogStorage storage, RetainedState retained) {
         this.retained = retained;
@@ -69,7 +70,7 @@ final class LogReader {
             }
             long opener = context.notes().logOpener(context.self().incarnation(), disk.isPresent());
             disk.ifPresent(id -> context.useDisk(id, opener));
-            context.notes().firstLog(found.isEmpty() ? LogFiles.readFirstLog(storage.disk()) : FirstLog.NONE);
+            firstLog = found.isEmpty() ? LogFiles.readFirstLog(storage.disk()) : FirstLog.NONE;
             context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
             context.execute(() -> {
                 unreadable.set("");
@@ -96,6 +97,11 @@ final class LogReader {
                 context.execute(() -> context.finish(End.FAILED, why + ", then start the node again"));
             }
         }
+    }
+
+    /** The log that this node has agreed to begin, if {@link #read} has found no log. */
+    FirstLog firstLog() {
+        return firstLog;
     }
 
     private void retry(Consumer<Optional<Found>> then) {

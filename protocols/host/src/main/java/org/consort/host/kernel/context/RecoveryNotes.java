@@ -28,7 +28,6 @@ public final class RecoveryNotes {
     private long latestIncarnation;
     private long lastTimeline;
     private volatile boolean hasBackup;
-    private volatile FirstLog firstLog = FirstLog.NONE;
     private volatile boolean isLastViewLost;
     private volatile Set<String> others = Set.of();
 
@@ -147,15 +146,6 @@ public final class RecoveryNotes {
         boolean was = isRedirected;
         isRedirected = false;
         return was;
-    }
-
-    /** The log that this node had agreed to begin, if the present incarnation has found no log. */
-    public FirstLog firstLog() {
-        return firstLog;
-    }
-
-    public void firstLog(FirstLog found) {
-        firstLog = found;
     }
 
     /**
