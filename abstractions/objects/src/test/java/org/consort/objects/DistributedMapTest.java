@@ -1,6 +1,5 @@
 package org.consort.objects;
 
-import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -151,8 +150,7 @@ class DistributedMapTest {
         Thread caller = Thread.currentThread();
         List<Caller<?>> waiting = new ArrayList<>();
         Database database = consort.group("a").get(Database.class);
-        LongSupplier refused =
-                () -> database.statistics().number("database.refused");
+        LongSupplier refused = () -> database.statistics().number("database.refused");
 
         Long result = slow.compute("k", (key, old) -> {
             assertEquals(caller, Thread.currentThread());

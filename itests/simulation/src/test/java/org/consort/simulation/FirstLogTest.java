@@ -83,7 +83,8 @@ class FirstLogTest {
         pass(1_000);
         c.kill(false);
         await(() -> group(a).view().size() == 2);
-        ask(a, group -> group.admin().changeStack(DURABLE.with("storage", "memory"))).orThrow();
+        ask(a, group -> group.admin().changeStack(DURABLE.with("storage", "memory")))
+                .orThrow();
         pass(3_000);
         Stream.of(a, b).forEach(machine -> machine.kill(false));
         Stream.of(b, c).forEach(machine -> machine.start(settings));
@@ -98,7 +99,8 @@ class FirstLogTest {
         Outcome<?> outcome = ask(a, group -> group.admin().changeStack(DURABLE));
 
         assertTrue(
-                outcome instanceof Outcome.NotExecuted<?> refusal && refusal.detail().contains("b can't: it can't write"),
+                outcome instanceof Outcome.NotExecuted<?> refusal
+                        && refusal.detail().contains("b can't: it can't write"),
                 outcome::toString);
         awaitServing(a, b);
     }
@@ -137,7 +139,8 @@ class FirstLogTest {
     private void awaitServing(SimMachine... machines) {
         await(() -> areTogether(machines));
         for (SimMachine machine : machines) {
-            ask(machine, group -> group.get(Database.class).create(machine.name())).orThrow();
+            ask(machine, group -> group.get(Database.class).create(machine.name()))
+                    .orThrow();
             assertTrue(group(machine).get(Database.class).tables().containsKey("stock"));
         }
     }
@@ -150,7 +153,8 @@ class FirstLogTest {
     private static boolean areTogether(SimMachine... machines) {
         return Stream.of(machines)
                 .map(FirstLogTest::group)
-                .allMatch(group -> group.state() == Group.State.ACTIVE && group.view().size() == machines.length);
+                .allMatch(group ->
+                        group.state() == Group.State.ACTIVE && group.view().size() == machines.length);
     }
 
     private static Group group(SimMachine machine) {

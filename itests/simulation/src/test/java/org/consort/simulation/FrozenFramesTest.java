@@ -1,6 +1,5 @@
 package org.consort.simulation;
 
-import org.consort.host.base.wire.FirstLog;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -23,6 +22,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.ProtocolStack;
 import org.consort.host.base.wire.CrashReport;
+import org.consort.host.base.wire.FirstLog;
 import org.consort.host.base.wire.ForceFrame;
 import org.consort.host.base.wire.Heartbeat;
 import org.consort.host.base.wire.JoinRequest;
@@ -194,7 +194,8 @@ class FrozenFramesTest {
                                 copy,
                                 names,
                                 20,
-                                new LogPosition(21, 22, 23), new FirstLog(24, 25)),
+                                new LogPosition(21, 22, 23),
+                                new FirstLog(24, 25)),
                         JoinRequest::read,
                         JoinRequest::write),
                 new Sample<>(

@@ -1,6 +1,5 @@
 package org.consort.simulation;
 
-import org.consort.host.ConsortNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -30,6 +29,7 @@ import org.consort.control.InlineHandler;
 import org.consort.database.Database;
 import org.consort.equilibrium.Equilibrium;
 import org.consort.equilibrium.MaxMap;
+import org.consort.host.ConsortNode;
 import org.consort.host.durable.backup.BackupFile;
 import org.consort.host.durable.backup.ReadOnlyDisk;
 import org.consort.memory.Memory;
@@ -191,7 +191,8 @@ final class OperatorRules {
     /** The writes in a node's models; empty while it lacks one of them. */
     private static Optional<Set<String>> read(Group group) {
         try {
-            Set<String> names = new TreeSet<>(model(group, Database.class).tables().keySet());
+            Set<String> names =
+                    new TreeSet<>(model(group, Database.class).tables().keySet());
             names.addAll(model(group, Memory.class).regions().keySet());
             names.addAll(model(group, Equilibrium.class).agreements().keySet());
             model(group, Control.class).history().records().stream()

@@ -1,6 +1,5 @@
 package org.consort.simulation;
 
-import org.consort.host.base.wire.FirstLog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +16,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.host.HostInternals;
 import org.consort.host.admission.copies.RemainingCopies;
+import org.consort.host.base.wire.FirstLog;
 import org.consort.host.base.wire.JoinRequest;
 import org.consort.host.base.wire.LogPosition;
 import org.consort.host.base.wire.StateCopy;
@@ -235,7 +235,17 @@ class RemainingCopiesTest {
         private void ask(String name, int incarnation, long repeated, List<String> others) {
             Member joiner = new Member(0, new MemberId(name, Long.MAX_VALUE / 4 + incarnation), Map.of(), Map.of());
             copies.asked(
-                    new JoinRequest(joiner, "", List.of(), List.of(), retained, others, repeated, LogPosition.NONE, FirstLog.NONE), 0);
+                    new JoinRequest(
+                            joiner,
+                            "",
+                            List.of(),
+                            List.of(),
+                            retained,
+                            others,
+                            repeated,
+                            LogPosition.NONE,
+                            FirstLog.NONE),
+                    0);
         }
     }
 }

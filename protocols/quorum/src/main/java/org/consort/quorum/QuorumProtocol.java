@@ -1,12 +1,11 @@
 package org.consort.quorum;
 
-import org.consort.Statistics;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.spi.ByteReader;

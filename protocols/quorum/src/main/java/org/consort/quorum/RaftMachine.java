@@ -1,12 +1,10 @@
 package org.consort.quorum;
 
-import org.consort.Statistics;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.spi.MalformedException;

@@ -1,13 +1,11 @@
 package org.consort.ring;
 
-import org.consort.Statistics;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Slab;

@@ -1,12 +1,10 @@
 package org.consort.ring;
 
-import org.consort.Statistics;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;

@@ -1,13 +1,11 @@
 package org.consort.views;
 
-import org.consort.Statistics;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;

@@ -1,8 +1,7 @@
 package org.consort.aeron;
 
-import org.consort.Statistics;
-import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import org.consort.Statistics;
 import org.consort.links.TransportCounters;
 
 /** The counters that only this transport has. */

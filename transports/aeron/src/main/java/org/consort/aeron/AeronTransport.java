@@ -1,10 +1,9 @@
 package org.consort.aeron;
 
-import org.consort.Statistics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ServerSocketChannel;
-import java.util.Map;
+import org.consort.Statistics;
 import org.consort.links.Endpoint;
 import org.consort.links.nio.SocketTransport;
 import org.consort.links.transport.ChannelContext;

@@ -1,17 +1,16 @@
 package org.consort.aeron;
 
-import org.consort.Statistics;
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.status.CountersReader;
+import org.consort.Statistics;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -209,9 +208,7 @@ final class EmbeddedDriver implements AutoCloseable {
         if (now == null) {
             return;
         }
-        into.put(
-                "driver.bytes",
-                DriverDirectory.bytes(now.directory().path()));
+        into.put("driver.bytes", DriverDirectory.bytes(now.directory().path()));
         CountersReader reader = Objects.requireNonNull(now.driver().context().countersManager());
         into.put("packets.invalid", count(reader, SystemCounterDescriptor.INVALID_PACKETS));
         into.put("naks.sent", count(reader, SystemCounterDescriptor.NAK_MESSAGES_SENT));

@@ -1,9 +1,7 @@
 package org.consort.links;
 
-import org.consort.Statistics;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
+import org.consort.Statistics;
 
 /** A transport's counters since it opened. Written by all loops, read from any thread. */
 public class TransportCounters {

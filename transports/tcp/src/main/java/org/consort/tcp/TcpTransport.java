@@ -1,18 +1,17 @@
 package org.consort.tcp;
 
-import org.consort.Statistics;
 import io.netty.buffer.PoolArenaMetric;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.consort.Statistics;
 import org.consort.links.LoopThreads;
 import org.consort.links.TransportCounters;
 import org.consort.links.transport.ChannelContext;

@@ -1,6 +1,5 @@
 package org.consort.tcp;
 
-import org.consort.Statistics;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -12,11 +11,11 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
-import java.util.Map;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

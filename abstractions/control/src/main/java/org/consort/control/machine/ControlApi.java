@@ -1,20 +1,18 @@
 package org.consort.control.machine;
 
-import org.consort.Statistics;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Registration;
+import org.consort.Statistics;
 import org.consort.control.Change;
 import org.consort.control.ChangeHandler;
 import org.consort.control.CommitRule;

@@ -1,6 +1,5 @@
 package org.consort.control.machine;
 
-import org.consort.Statistics;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +12,7 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Registration;
+import org.consort.Statistics;
 import org.consort.control.Control;
 import org.consort.control.Handler;
 import org.consort.spi.ThreadRole;

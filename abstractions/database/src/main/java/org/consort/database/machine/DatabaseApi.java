@@ -1,6 +1,5 @@
 package org.consort.database.machine;
 
-import org.consort.Statistics;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
@@ -18,6 +17,7 @@ import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Registration;
+import org.consort.Statistics;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;

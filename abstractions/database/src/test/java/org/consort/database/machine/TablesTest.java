@@ -448,9 +448,7 @@ class TablesTest {
         long ticks = a.statistics().number("database.time.ticks");
         cluster.tick(5);
         assertEquals(
-                ticks,
-                a.statistics().number("database.time.ticks"),
-                "time advances although nothing has a deadline");
+                ticks, a.statistics().number("database.time.ticks"), "time advances although nothing has a deadline");
     }
 
     @Test

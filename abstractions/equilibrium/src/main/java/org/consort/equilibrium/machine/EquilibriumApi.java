@@ -1,6 +1,5 @@
 package org.consort.equilibrium.machine;
 
-import org.consort.Statistics;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
@@ -17,6 +16,7 @@ import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.RejectedException;
+import org.consort.Statistics;
 import org.consort.equilibrium.AgreementInfo;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.AgreementStatus;

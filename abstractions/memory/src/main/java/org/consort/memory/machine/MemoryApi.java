@@ -1,6 +1,5 @@
 package org.consort.memory.machine;
 
-import org.consort.Statistics;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
@@ -15,6 +14,7 @@ import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Registration;
+import org.consort.Statistics;
 import org.consort.memory.BarrierResult;
 import org.consort.memory.Memory;
 import org.consort.memory.RegionInfo;

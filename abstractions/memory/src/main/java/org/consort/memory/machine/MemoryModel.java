@@ -38,12 +38,7 @@ final class MemoryModel implements Model {
     @Override
     public Map<String, Object> detach() {
         Map<String, Object> results = Map.of(
-                "regions",
-                Map.copyOf(api.regions()),
-                "statistics",
-                api.statistics(),
-                "position",
-                api.position());
+                "regions", Map.copyOf(api.regions()), "statistics", api.statistics(), "position", api.position());
         // Sessions no longer read from here: they ask the API again, and so find the next version.
         registry.serving().ifPresent(machine -> machine.state().regions().close());
         return results;

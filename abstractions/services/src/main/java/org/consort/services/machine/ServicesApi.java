@@ -1,13 +1,11 @@
 package org.consort.services.machine;
 
-import org.consort.Statistics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +18,7 @@ import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.Registration;
+import org.consort.Statistics;
 import org.consort.models.Names;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;

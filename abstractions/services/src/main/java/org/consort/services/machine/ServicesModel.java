@@ -44,14 +44,6 @@ final class ServicesModel implements Model {
     @Override
     public Map<String, Object> detach() {
         // Proxies can still be created. The next version refuses the calls that it can't encode.
-        return Map.of(
-                "list",
-                Map.copyOf(api.list()),
-                "check",
-                true,
-                "hasLeft",
-                false,
-                "statistics",
-                api.statistics());
+        return Map.of("list", Map.copyOf(api.list()), "check", true, "hasLeft", false, "statistics", api.statistics());
     }
 }

@@ -1,6 +1,5 @@
 package org.consort.ratis;
 
-import org.consort.Statistics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,10 +14,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Slab;

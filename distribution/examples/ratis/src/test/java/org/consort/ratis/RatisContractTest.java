@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.consort.View;
-import org.consort.spi.Settings;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.protocol.ProtocolContract;
 import org.consort.testkit.sim.SeededRandom;
@@ -55,7 +54,8 @@ class RatisContractTest extends ProtocolContract {
         List<String> alive = left.stream().map(member -> member.id().toString()).toList();
         return configurations.size() > 1
                 && configurations.stream()
-                        .anyMatch(halves -> halves.size() > 1 && !halves.stream().allMatch(alive::containsAll));
+                        .anyMatch(
+                                halves -> halves.size() > 1 && !halves.stream().allMatch(alive::containsAll));
     }
 
     /** The voters of a member's configuration, and the former voters if the configuration is joint. */
@@ -72,9 +72,8 @@ class RatisContractTest extends ProtocolContract {
      */
     private static boolean lacksMajority(List<SurvivalPolicy.Left> left) {
         List<String> alive = left.stream().map(member -> member.id().toString()).toList();
-        List<List<String>> halves = left.stream()
-                .flatMap(member -> halves(member).stream())
-                .toList();
+        List<List<String>> halves =
+                left.stream().flatMap(member -> halves(member).stream()).toList();
         // A member without a configuration is starting, or is a joiner that depends on the members before it.
         boolean hasOnlyJoiners = halves.isEmpty()
                 && left.stream().allMatch(member -> member.view().number() > 1);

@@ -131,8 +131,7 @@ class RatisGroupTest {
 
     private static String leader(Group group) {
         Await.until(
-                "a leader",
-                () -> group.statistics().text("ratis.leader", "").contains("#"));
+                "a leader", () -> group.statistics().text("ratis.leader", "").contains("#"));
         return group.statistics().text("ratis.leader").replaceFirst("#.*", "");
     }
 }

@@ -1,6 +1,5 @@
 package org.consort.testkit.protocol;
 
-import org.consort.Statistics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.Delivery;
+import org.consort.Statistics;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Block;

@@ -1,6 +1,5 @@
 package org.consort.testkit.sequencer;
 
-import org.consort.Statistics;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.MalformedException;
@@ -400,6 +400,10 @@ final class Sequencer implements Protocol {
 
     @Override
     public Statistics statistics() {
-        return Statistics.builder().put("held", held.size()).put("delivered", delivered).put("change", change.toString()).build();
+        return Statistics.builder()
+                .put("held", held.size())
+                .put("delivered", delivered)
+                .put("change", change.toString())
+                .build();
     }
 }

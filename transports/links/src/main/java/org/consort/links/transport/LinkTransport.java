@@ -1,9 +1,7 @@
 package org.consort.links.transport;
 
-import org.consort.Statistics;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.consort.Statistics;
 import org.consort.links.ChannelRegistry;
 import org.consort.links.GroupChannel;
 import org.consort.links.LinkEventLoop;

@@ -1,6 +1,5 @@
 package org.consort.host.admission.join;
 
-import org.consort.spi.MalformedException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +46,7 @@ import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.LocalSnapshot;
 import org.consort.host.retained.RetainedState;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.consort.spi.transport.ChannelHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -165,7 +165,7 @@ public final class Joiner {
                 List.copyOf(retained.mayHaveState()),
                 seed.round,
                 retained.position(),
- recovery.firstLog());
+                recovery.firstLog());
         peers.send(to, FrameKind.JOIN_REQUEST, request.write(new ByteWriter()), nowNanos);
     }
 

@@ -1,6 +1,5 @@
 package org.consort.host.admission.join;
 
-import org.consort.VoterId;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +9,7 @@ import org.consort.Group.Condition.Kind;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.VoterId;
 import org.consort.host.admission.copies.CrashReports;
 import org.consort.host.admission.copies.RemainingCopies;
 import org.consort.host.admission.transfer.Credit;

@@ -68,7 +68,7 @@ public record JoinRequest(
                 ViewCodec.texts(in),
                 in.getLong(),
                 LogPosition.read(in),
- FirstLog.read(in));
+                FirstLog.read(in));
         in.check(!request.copy.isMember(), "a join request of a member");
         in.atEnd();
         return request;

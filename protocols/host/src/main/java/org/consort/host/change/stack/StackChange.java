@@ -1,7 +1,5 @@
 package org.consort.host.change.stack;
 
-import org.consort.host.durable.storage.LogStorage;
-import org.consort.host.base.wire.FirstLog;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -20,8 +18,10 @@ import org.consort.host.base.metrics.PauseMeter;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.security.GroupSecurity;
 import org.consort.host.base.wire.Entries;
+import org.consort.host.base.wire.FirstLog;
 import org.consort.host.base.wire.StackEntry;
 import org.consort.host.change.stack.TransportMigration.Readiness;
+import org.consort.host.durable.storage.LogStorage;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.MembershipListener;

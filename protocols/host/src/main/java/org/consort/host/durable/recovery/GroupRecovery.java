@@ -1,6 +1,5 @@
 package org.consort.host.durable.recovery;
 
-import org.consort.host.base.wire.FirstLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +17,7 @@ import org.consort.View;
 import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.metrics.ForceAdvice;
 import org.consort.host.base.metrics.GroupCounters.Count;
+import org.consort.host.base.wire.FirstLog;
 import org.consort.host.base.wire.LogAnnouncement;
 import org.consort.host.base.wire.LogAnnouncement.Activity;
 import org.consort.host.base.wire.StateCopy;

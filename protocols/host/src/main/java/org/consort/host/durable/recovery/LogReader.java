@@ -1,6 +1,5 @@
 package org.consort.host.durable.recovery;
 
-import org.consort.host.base.wire.FirstLog;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +8,7 @@ import java.util.function.Consumer;
 import org.consort.Group.Condition.Kind;
 import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.runtime.DiskInUseException;
+import org.consort.host.base.wire.FirstLog;
 import org.consort.host.base.wire.UnknownFormatException;
 import org.consort.host.durable.storage.CorruptLogException;
 import org.consort.host.durable.storage.EpochBoundary;

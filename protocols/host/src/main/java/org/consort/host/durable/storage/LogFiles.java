@@ -1,8 +1,5 @@
 package org.consort.host.durable.storage;
 
-import org.consort.spi.ByteWriter;
-import org.consort.spi.ByteReader;
-import org.consort.host.base.wire.FirstLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -13,6 +10,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.wire.FirstLog;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /**
  * Reads the log that a node's earlier processes left on disk. It drops what was never reported as stable, and refuses a

@@ -1,20 +1,20 @@
 package org.consort.host.durable.storage;
 
-import java.util.concurrent.CompletableFuture;
-import org.consort.host.base.wire.FirstLog;
-import org.consort.Statistics;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.consort.Group.Condition.Kind;
+import org.consort.Statistics;
 import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.metrics.TimedDisk;
 import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.wire.FirstLog;
 import org.consort.host.base.wire.LogStatus;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.epochs.LogStore;
@@ -89,8 +89,8 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     }
 
     /**
-     * Gives the disk its identity as a voter, and records that it has no log yet. A member does so before it agrees to a
-     * change from memory to disk, so that it keeps its vote if it ends before its first snapshot is written.
+     * Gives the disk its identity as a voter, and records that it has no log yet. A member does so before it agrees to
+     * a change from memory to disk, so that it keeps its vote if it ends before its first snapshot is written.
      *
      * @return completes on the group's thread, with the reason if the disk can't be written
      */

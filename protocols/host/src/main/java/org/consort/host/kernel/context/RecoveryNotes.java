@@ -1,6 +1,5 @@
 package org.consort.host.kernel.context;
 
-import org.consort.host.base.wire.FirstLog;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;

@@ -58,7 +58,8 @@ class HostileBytesTest {
                 new StateCopy(StateCopy.Kind.LOG, true, 7, 1, 2),
                 List.of("b"),
                 8,
-                new LogPosition(1, 2, 3), new FirstLog(7, 2));
+                new LogPosition(1, 2, 3),
+                new FirstLog(7, 2));
         List<byte[]> samples = List.of(
                 viewBytes(),
                 request.write(new ByteWriter()).toBytes(),
