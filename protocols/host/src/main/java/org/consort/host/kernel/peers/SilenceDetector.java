@@ -110,13 +110,12 @@ public final class SilenceDetector {
         return sign != null && nowNanos < sign.graceUntilNanos;
     }
 
-    /** Whether this node itself was paused for longer than the timeout, and has run for less than the timeout since. */
+    /**
+     * Whether this node itself was paused for longer than the timeout, and has run for less than the timeout since. It is
+     * true before the first tick after the pause too.
+     */
     public boolean isResuming(long nowNanos) {
-        return nowNanos < resumingUntilNanos || isTickOverdue(nowNanos);
-    }
-
-    private boolean isTickOverdue(long nowNanos) {
-        return nowNanos - timeoutNanos > tickedNanos;
+        return nowNanos < resumingUntilNanos || nowNanos - timeoutNanos > tickedNanos;
     }
 
     /** Checks the members at a tick, which runs this long after its time. */
@@ -125,7 +124,7 @@ public final class SilenceDetector {
         if (paused) {
             ownPauses++;
         }
-        if (isTickOverdue(nowNanos)) {
+        if (lateNanos > timeoutNanos) {
             resumingUntilNanos = nowNanos + timeoutNanos;
         }
         tickedNanos = nowNanos;
