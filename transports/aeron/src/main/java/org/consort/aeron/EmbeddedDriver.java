@@ -216,8 +216,8 @@ final class EmbeddedDriver implements AutoCloseable {
         into.put("driver.errors", count(reader, SystemCounterDescriptor.ERRORS));
     }
 
-    private static String count(CountersReader reader, SystemCounterDescriptor what) {
-        return String.valueOf(reader.getCounterValue(what.id()));
+    private static long count(CountersReader reader, SystemCounterDescriptor what) {
+        return reader.getCounterValue(what.id());
     }
 
     /** Stops the driver and removes its files. No client in this process may use it any more. */
