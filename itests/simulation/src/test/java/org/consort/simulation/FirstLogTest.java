@@ -121,6 +121,103 @@ class FirstLogTest {
         awaitServing(a);
     }
 
+    @Test
+    void the_change_is_refused_if_a_disk_hangs() {
+        bootstrap(a, b);
+        b.slowDisk(3_600_000);
+        Outcome<?> outcome = ask(a, group -> group.admin().changeStack(DURABLE));
+
+        assertTrue(outcome.toString().contains("takes more than 5 s"), outcome::toString);
+    }
+
+    @Test
+    void a_refused_change_does_not_keep_a_node_from_being_renamed() {
+        bootstrap(a, b, c);
+        b.breakDisk(true);
+        assertFalse(ask(a, group -> group.admin().changeStack(DURABLE)).isDone());
+        b.breakDisk(false);
+        finish(c.stop());
+        SimMachine renamed = site.machine("d");
+        renamed.copyDisk(c);
+        renamed.start(settings);
+
+        awaitServing(a, b, renamed);
+    }
+
+    @Test
+    void a_voter_that_has_joined_a_new_group_does_not_revive_the_old_group() {
+        bootstrap(a, b, c);
+        Stream.of(b, c).forEach(machine -> machine.slowDisk(300));
+        a.execute(() -> group(a).admin().changeStack(DURABLE));
+        await(() -> group(a).stack().protocol().equals("quorum"));
+        pass(100);
+        Stream.of(a, b, c).forEach(machine -> machine.kill(false));
+        Stream.of(b, c).forEach(machine -> machine.slowDisk(0));
+        b.start(settings.with("bootstrap", "always"));
+        c.start(settings);
+        await(() -> areTogether(b, c));
+        pass(1_000);
+        b.kill(false);
+        c.kill(false);
+        Stream.of(a, c).forEach(machine -> machine.start(settings));
+
+        assertStaysUnavailable(a, c);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {5, 50, 200})
+    void a_voter_keeps_its_vote_if_its_previous_log_is_deleted_late(long diskMillis) {
+        bootstrap(a, b);
+        ask(a, group -> group.admin().changeStack(DURABLE)).orThrow();
+        pass(1_000);
+        b.slowDisk(diskMillis);
+        ask(a, group -> group.admin().changeStack(DURABLE.with("storage", "memory"))).orThrow();
+        a.execute(() -> group(a).admin().changeStack(DURABLE));
+        await(() -> group(a).stack().settings().equals(DURABLE.settings()));
+        b.kill(false);
+        b.start(settings);
+
+        awaitServing(a, b);
+    }
+
+    @Test
+    void a_voter_gets_one_snapshot_however_long_the_group_stays_blocked() {
+        List<SimMachine> others = List.of(b, c, site.machine("d"));
+        bootstrap(a, b, c, others.get(2));
+        others.forEach(machine -> machine.slowDisk(300));
+        a.execute(() -> group(a).admin().changeStack(DURABLE));
+        await(() -> group(a).stack().protocol().equals("quorum"));
+        others.forEach(machine -> machine.kill(false));
+        long sent = group(a).statistics().number("transfers.sent");
+        b.slowDisk(0);
+        b.start(settings);
+        pass(10_000);
+
+        assertEquals(sent + 1, group(a).statistics().number("transfers.sent"));
+    }
+
+    @Test
+    void a_restarted_node_sends_the_voter_to_the_new_transport() {
+        try (ScriptedCluster cluster = new ScriptedCluster("ring")) {
+            cluster.keepsFiles = true;
+            cluster.seeds("a", "b");
+            cluster.transports = List.of("sim", "fast");
+            cluster.startAll("a", "b");
+            cluster.machine("b").slowDisk(300);
+            cluster.group("a").admin().changeStack(DURABLE.over("fast"));
+            cluster.await("the change", () -> cluster.group("a").stack().protocol().equals("quorum"));
+            cluster.kill("b");
+            cluster.machine("b").slowDisk(0);
+            cluster.run(2_000);
+            cluster.kill("a");
+            cluster.start("a");
+            cluster.run(2_000);
+            cluster.start("b");
+
+            cluster.awaitTogether("a", "b");
+        }
+    }
+
     /** Returns when the durable epoch has begun, and b has no log yet. */
     private void beginChangeWithSlowDiskAtB() {
         bootstrap(a, b);
@@ -166,6 +263,10 @@ class FirstLogTest {
         machine.execute(() -> Outcome.of(request.apply(group(machine))).thenAccept(outcome::complete));
         await(outcome::isDone);
         return outcome.join();
+    }
+
+    private void finish(CompletableFuture<?> command) {
+        await(command::isDone);
     }
 
     private void await(BooleanSupplier isSo) {

@@ -1,5 +1,6 @@
 package org.consort.host.admission.copies;
 
+import java.util.OptionalLong;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,6 +77,7 @@ public final class CrashReports implements MembershipListener {
 
     private long number;
     private boolean reading;
+    private OptionalLong previousTimeline = OptionalLong.empty();
     private boolean writing;
     private boolean changed;
     private boolean warned;
@@ -187,6 +189,7 @@ public final class CrashReports implements MembershipListener {
                 last.report().number(),
                 last.addresses());
         context.notes().endedOnDisk(last.report());
+        previousTimeline = OptionalLong.of(last.report().timeline());
         // Under last-survivor, protocols generate timelines without a timestamp.
         if (context.settings().policy() != View.Policy.LAST_SURVIVOR) {
             context.notes().noteTimeline(last.report().timeline(), before.incarnation());
@@ -206,6 +209,11 @@ public final class CrashReports implements MembershipListener {
     /** True until this node knows in which view it was last. Meanwhile it does not look for the group. */
     public boolean isReading() {
         return reading;
+    }
+
+    /** Whether the last view on disk, which an earlier incarnation has written, is on this timeline. */
+    public boolean wasLastOn(long timeline) {
+        return previousTimeline.equals(OptionalLong.of(timeline));
     }
 
     /**

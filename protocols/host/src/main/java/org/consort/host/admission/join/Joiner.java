@@ -1,5 +1,6 @@
 package org.consort.host.admission.join;
 
+import org.consort.host.base.wire.FirstLog;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -165,8 +166,17 @@ public final class Joiner {
                 List.copyOf(retained.mayHaveState()),
                 seed.round,
                 retained.position(),
-                recovery.firstLog());
+                firstLog());
         peers.send(to, FrameKind.JOIN_REQUEST, request.write(new ByteWriter()), nowNanos);
+    }
+
+    /**
+     * The log that this node may still begin. Once the node has been on another timeline, for example after a force, its
+     * vote must not revive the old timeline.
+     */
+    private FirstLog firstLog() {
+        FirstLog agreed = recovery.firstLog();
+        return !recovery.hasLog() && crashReports.wasLastOn(agreed.timeline()) ? agreed : FirstLog.NONE;
     }
 
     // ---- 2. answer
@@ -252,7 +262,7 @@ public final class Joiner {
 
     /** This node is a voter that has ended before it had a log, and the group can't admit it without its vote. */
     private void beginFirstLog(MemberId from, JoinResponse response) {
-        if (recovery.hasLog() || !recovery.firstLog().covers(response.copy())) {
+        if (!firstLog().covers(response.copy())) {
             throw new MalformedException("a snapshot for a log that this node has not agreed to begin");
         } else if (context.notes().hasBackup()) {
             backup.refuseToJoin(from);

@@ -139,7 +139,7 @@ public final class Sponsor implements MembershipListener {
     private boolean isElsewhere(JoinRequest request, NetworkPath path) {
         // A node with another group's log would move to that transport, return to the one that its log names, and
         // repeat this forever.
-        return context.isServing()
+        return (context.isServing() || isMissingVoter(request))
                 && admission.otherLog(request).isEmpty()
                 && (!request.copy().isDurable() || request.copy().epoch() < state.epoch())
                 && (path != state.mainPath() || !request.joiner().addresses().containsKey(path.transport));

@@ -70,7 +70,11 @@ final class LogReader {
             }
             long opener = context.notes().logOpener(context.self().incarnation(), disk.isPresent());
             disk.ifPresent(id -> context.useDisk(id, opener));
-            firstLog = found.isEmpty() ? LogFiles.readFirstLog(storage.disk()) : FirstLog.NONE;
+            if (found.isPresent()) {
+                // The node may have crashed right after it had written its first snapshot.
+                LogFiles.dropFirstLog(storage.disk());
+            }
+            firstLog = LogFiles.readFirstLog(storage.disk());
             context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
             context.execute(() -> {
                 unreadable.set("");

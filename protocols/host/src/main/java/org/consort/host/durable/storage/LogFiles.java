@@ -77,8 +77,6 @@ public final class LogFiles {
      * Deletes all epoch logs that have a snapshot. A crash in between leaves the newest ones, which are a valid log.
      */
     static void dropAll(Disk disk) throws IOException {
-        disk.delete(FIRST_LOG);
-        disk.forceNames();
         disk.delete(MARK);
         disk.forceNames();
         // Oldest first: a node with only an older log would vote in the next epoch as if it had never been there.
@@ -97,7 +95,20 @@ public final class LogFiles {
     /** Marks that a log exists. From now on, missing snapshots indicate corruption. */
     static void mark(Disk disk) throws IOException {
         touch(disk, MARK);
-        disk.delete(FIRST_LOG);
+        dropFirstLog(disk);
+    }
+
+    /** Deletes the record of {@link #writeFirstLog}. That must be stable before the node votes with a log. */
+    public static void dropFirstLog(Disk disk) throws IOException {
+        if (disk.names().contains(FIRST_LOG)) {
+            disk.delete(FIRST_LOG);
+            disk.forceNames();
+        }
+    }
+
+    /** Whether the disk has neither a log nor a trace of a lost log. */
+    static boolean hasNoLog(Disk disk) throws IOException {
+        return lastEpochLog(disk) == 0 && !disk.names().contains(MARK);
     }
 
     /** Records that this node is about to begin its first log. The record is stable when the call returns. */
@@ -110,7 +121,7 @@ public final class LogFiles {
         disk.forceNames();
     }
 
-    /** Reads the record of {@link #writeFirstLog}. It is only meaningful if the disk has no log. */
+    /** Reads the record of {@link #writeFirstLog}. */
     public static FirstLog readFirstLog(Disk disk) throws IOException {
         if (!disk.names().contains(FIRST_LOG)) {
             return FirstLog.NONE;

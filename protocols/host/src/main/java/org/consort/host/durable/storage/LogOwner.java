@@ -47,7 +47,8 @@ public record LogOwner(String group, VoterId voter) {
     }
 
     /**
-     * Checks that what is on this disk belongs to this owner, or to nobody yet.
+     * Checks that what is on this disk belongs to this owner, or to nobody yet. A disk without a log forgets another
+     * owner.
      *
      * @return the identity of the disk, if it has one
      * @throws CorruptLogException if it belongs to another one
@@ -57,7 +58,12 @@ public record LogOwner(String group, VoterId voter) {
             return OptionalLong.empty();
         }
         LogOwner found = read(disk);
-        if (!found.text().equals(text())) {
+        if (!found.text().equals(text()) && LogFiles.hasNoLog(disk)) {
+            // A refused change to a durable stack leaves the file. It must not keep a group in memory from a new name.
+            LogFiles.dropFirstLog(disk);
+            disk.delete(FILE);
+            return OptionalLong.empty();
+        } else if (!found.text().equals(text())) {
             throw new CorruptLogException("the log in " + disk.where() + " belongs to "
                     + found.text().strip().replace("\n", ", ")
                     + ", and this is " + text().strip().replace("\n", ", ")

@@ -96,15 +96,20 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
      */
     public CompletableFuture<Optional<String>> prepareFirstLog(FirstLog log) {
         CompletableFuture<Optional<String>> failure = new CompletableFuture<>();
-        context.executors().storage().execute(() -> {
+        Consumer<String> fail = why -> context.execute(() -> failure.complete(Optional.of(why)));
+        context.environment()
+                .after(TimeUnit.SECONDS.toNanos(EpochLog.OVERDUE_SECONDS), () -> fail.accept("a write to " + disk.where() + " takes more than " + EpochLog.OVERDUE_SECONDS + " s"));
+        Runnable write = () -> {
             try {
                 owner().claim(disk);
                 LogFiles.writeFirstLog(disk, log);
                 context.execute(() -> failure.complete(Optional.empty()));
             } catch (IOException | RuntimeException e) {
-                context.execute(() -> failure.complete(Optional.of("it can't write to " + disk.where() + ": " + e)));
+                fail.accept("it can't write to " + disk.where() + ": " + e);
             }
-        });
+        };
+        // After the snapshots and deletions of an earlier log, which run on the transfer executor.
+        context.executors().transfer().execute(() -> context.executors().storage().execute(write));
         return failure;
     }
 

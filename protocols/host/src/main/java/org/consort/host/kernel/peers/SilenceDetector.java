@@ -17,6 +17,8 @@ public final class SilenceDetector {
 
     private static final int GAP_FACTOR = 3;
     private static final int STRETCH_LIMIT = 3;
+    /** The shortest time after which a protocol complains about a member. */
+    private static final long LONG_PAUSE_NANOS = 1_000_000_000L;
 
     /** The liveness record of one member. */
     public static final class Liveness {
@@ -111,11 +113,11 @@ public final class SilenceDetector {
     }
 
     /**
-     * Whether this node itself was paused for longer than the timeout, and has run for less than the timeout since. It is
+     * Whether this node itself was paused for more than a second, and has run for less than the timeout since. It is
      * true before the first tick after the pause too.
      */
     public boolean isResuming(long nowNanos) {
-        return nowNanos < resumingUntilNanos || nowNanos - timeoutNanos > tickedNanos;
+        return nowNanos < resumingUntilNanos || nowNanos - tickNanos - LONG_PAUSE_NANOS > tickedNanos;
     }
 
     /** Checks the members at a tick, which runs this long after its time. */
@@ -124,7 +126,7 @@ public final class SilenceDetector {
         if (paused) {
             ownPauses++;
         }
-        if (lateNanos > timeoutNanos) {
+        if (lateNanos > LONG_PAUSE_NANOS) {
             resumingUntilNanos = nowNanos + timeoutNanos;
         }
         tickedNanos = nowNanos;
