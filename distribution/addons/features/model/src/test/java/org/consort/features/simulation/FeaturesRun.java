@@ -96,6 +96,11 @@ final class FeaturesRun implements ModelFactory, Application {
             public StateMachine machine(StateMachineContext context) {
                 return new FeaturesReplica(FeaturesRun.this, model, context, random.split());
             }
+
+            @Override
+            public Map<String, Object> detach() {
+                return model.detach();
+            }
         };
     }
 
