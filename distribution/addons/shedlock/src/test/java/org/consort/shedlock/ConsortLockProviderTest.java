@@ -1,5 +1,6 @@
 package org.consort.shedlock;
 
+import org.consort.database.ExtendedDatabase;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -64,7 +65,7 @@ class ConsortLockProviderTest {
     private static <T> T decorate(Class<T> type, T target, String name, UnaryOperator<Object> instead) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
-                new Class<?>[] {type},
+                new Class<?>[] {target instanceof ExtendedDatabase ? ExtendedDatabase.class : type},
                 (self, method, arguments) -> method.getName().equals("equals")
                         ? false
                         : method.getName().equals(name)
