@@ -31,7 +31,8 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
     /**
      * A container reports this only when all its bundles have started, and then waits for someone to add the module.
      */
-    private static final Pattern MISSING_MODULE = Pattern.compile("(?m)^problem: .* waits for the .*; this node has ");
+    private static final Pattern MISSING_MODULE = Pattern.compile("(?m)^problem: .* waits for the .*; this node has "
+            + "|can't bootstrap the group without protocol '|waits for protocol '|the group runs on protocol '");
 
     /** How a start has ended. */
     private enum Start {
