@@ -1,12 +1,15 @@
 package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +57,12 @@ class OwnModelTest extends ContainerFixture {
         assertEquals(
                 "{\"number\":10}",
                 send(new Curl("GET", url, "", "any:" + READER)).body().strip());
+
+        Matcher bundle = Pattern.compile("(?m)^ *(\\d+)\\|.*counter")
+                .matcher(a.run("shell", "lb -s").output());
+        assertTrue(bundle.find());
+        a.run("shell", "felix:stop " + bundle.group(1)).expect(0);
+        a.run("status").prints("is stopped, so its commands and health checks are missing");
     }
 
     private static HttpResponse<String> send(Curl call) throws Exception {

@@ -171,7 +171,8 @@ class FirstLogTest {
         ask(a, group -> group.admin().changeStack(DURABLE)).orThrow();
         pass(1_000);
         b.slowDisk(diskMillis);
-        ask(a, group -> group.admin().changeStack(DURABLE.with("storage", "memory"))).orThrow();
+        ask(a, group -> group.admin().changeStack(DURABLE.with("storage", "memory")))
+                .orThrow();
         a.execute(() -> group(a).admin().changeStack(DURABLE));
         await(() -> group(a).stack().settings().equals(DURABLE.settings()));
         b.kill(false);
@@ -205,7 +206,8 @@ class FirstLogTest {
             cluster.startAll("a", "b");
             cluster.machine("b").slowDisk(300);
             cluster.group("a").admin().changeStack(DURABLE.over("fast"));
-            cluster.await("the change", () -> cluster.group("a").stack().protocol().equals("quorum"));
+            cluster.await(
+                    "the change", () -> cluster.group("a").stack().protocol().equals("quorum"));
             cluster.kill("b");
             cluster.machine("b").slowDisk(0);
             cluster.run(2_000);

@@ -1,6 +1,5 @@
 package org.consort.shedlock;
 
-import org.consort.database.ExtendedDatabase;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +19,7 @@ import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Transaction;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.AfterEach;

@@ -5,15 +5,17 @@ import java.util.Dictionary;
 import java.util.List;
 import java.util.Optional;
 import org.consort.commands.AvailableModules;
+import org.consort.commands.Extension;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
+import org.osgi.framework.wiring.BundleRevision;
 
 /**
- * Finds problems of third-party bundles: they do not resolve, or they use an SPI of Consort but register no service for
- * it.
+ * Finds problems of third-party bundles: they do not resolve, their extension is stopped, or they use an SPI of Consort
+ * but register no service for it.
  */
 final class ForeignBundles {
 
@@ -31,6 +33,14 @@ final class ForeignBundles {
         for (Bundle bundle : context.getBundles()) {
             if (bundle.getState() == Bundle.INSTALLED && isDue(bundle) && !isOfFeature(bundle)) {
                 found.add(new Problems.Problem(unresolved(bundle), false));
+            } else if (bundle.getState() == Bundle.RESOLVED
+                    && isDue(bundle)
+                    && !isOfFeature(bundle)
+                    && hasExtension(bundle)) {
+                found.add(new Problems.Problem(
+                        "bundle " + bundle.getSymbolicName()
+                                + " is stopped, so its commands and health checks are missing: start or uninstall it",
+                        false));
             } else if (bundle.getState() == Bundle.ACTIVE) {
                 missingService(bundle).ifPresent(text -> found.add(new Problems.Problem(text, false)));
             }
@@ -52,6 +62,14 @@ final class ForeignBundles {
                 .adapt(FrameworkStartLevel.class)
                 .getStartLevel();
         return bundle.adapt(BundleStartLevel.class).getStartLevel() <= now;
+    }
+
+    private static boolean hasExtension(Bundle bundle) {
+        BundleRevision revision = bundle.adapt(BundleRevision.class);
+        return revision != null
+                && revision.getDeclaredCapabilities("osgi.service").stream()
+                        .anyMatch(service -> service.getAttributes().get(Constants.OBJECTCLASS) instanceof List<?> types
+                                && types.contains(Extension.class.getName()));
     }
 
     private String unresolved(Bundle bundle) {

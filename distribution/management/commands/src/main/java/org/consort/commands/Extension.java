@@ -13,10 +13,10 @@ import org.consort.Group;
  * class path, with this interface in {@code META-INF/services}.
  *
  * <p>A node accepts all of an extension or nothing. It refuses one that is invalid, or that clashes with the core or
- * with an earlier extension; the log and {@code consort status} then give the reason.
+ * with the extension of a bundle that was installed earlier; the log and {@code consort status} then give the reason.
  *
- * <p>The node reads the name, the commands, the routes, the lists and the gauges once, when the service appears. All
- * methods and handlers may be called by several threads at once. See {@code docs/guide/extending.md}.
+ * <p>The node reads the name, the commands, the routes, the lists, the gauges and the script once, when the service
+ * appears. All methods and handlers may be called by several threads at once. See {@code docs/guide/extending.md}.
  */
 public interface Extension {
 

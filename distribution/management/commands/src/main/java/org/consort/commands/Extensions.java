@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -39,16 +40,33 @@ public final class Extensions {
             List<Command> commands,
             List<Route> routes,
             List<InventoryList> lists,
-            List<Extension.Gauge> gauges) {
+            List<Extension.Gauge> gauges,
+            Optional<URL> consoleScript,
+            Optional<String> failure) {
 
+        /** An extension that throws an exception contributes nothing but that failure. */
         static Contribution of(Extension extension) {
-            return new Contribution(
-                    extension,
-                    extension.name(),
-                    List.copyOf(extension.commands()),
-                    List.copyOf(extension.routes()),
-                    List.copyOf(extension.lists()),
-                    List.copyOf(extension.gauges()));
+            try {
+                return new Contribution(
+                        extension,
+                        Objects.requireNonNull(extension.name(), "its name is null"),
+                        List.copyOf(extension.commands()),
+                        List.copyOf(extension.routes()),
+                        List.copyOf(extension.lists()),
+                        List.copyOf(extension.gauges()),
+                        Objects.requireNonNull(extension.consoleScript(), "its console script is null"),
+                        Optional.empty());
+            } catch (RuntimeException | LinkageError e) {
+                return new Contribution(
+                        extension,
+                        extension.getClass().getSimpleName(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.of("it has thrown " + e));
+            }
         }
 
         /** Everything that must be unique in a node, except for the routes. */
@@ -84,6 +102,9 @@ public final class Extensions {
     }
 
     private void checkNames(Contribution next) {
+        if (next.failure().isPresent()) {
+            throw new IllegalArgumentException(next.failure().get());
+        }
         if (!next.name().matches("[a-z][a-z0-9-]*")) {
             throw new IllegalArgumentException("its name may contain only lower-case letters, digits and dashes");
         }
@@ -176,7 +197,7 @@ public final class Extensions {
         for (Contribution each : accepted) {
             try {
                 each.extension().check(group).ifPresent(faults::add);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | LinkageError e) {
                 String summary = "the health check of " + owner(each) + " has failed in group '" + group.name() + "'";
                 faults.add(new Extension.Fault(summary, summary + ": " + e));
             }
@@ -189,7 +210,7 @@ public final class Extensions {
         return accepted.stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
-                .flatMap(each -> each.extension().consoleScript());
+                .flatMap(Contribution::consoleScript);
     }
 
     /** Tells the console and the command line what the extensions add. */
@@ -215,7 +236,7 @@ public final class Extensions {
                         .flatMap(command -> command.describe().stream())
                         .toList());
         facts.put("lists", contribution.lists().stream().map(Extensions::facts).toList());
-        facts.put("consoleScript", contribution.extension().consoleScript().isPresent());
+        facts.put("consoleScript", contribution.consoleScript().isPresent());
         return facts;
     }
 

@@ -18,6 +18,8 @@ import org.consort.internal.NameSuggestions;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -74,7 +76,16 @@ public final class NodeServices {
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addExtension(Extension extension) {
         Extensions.Contribution contribution = Extensions.Contribution.of(extension);
-        update(() -> offered.add(contribution));
+        update(() -> {
+            offered.add(contribution);
+            offered.sort(Comparator.comparingLong(NodeServices::bundleId));
+        });
+    }
+
+    /** The bundle that was installed first wins a clash. Unlike the order of services, that survives an update. */
+    private static long bundleId(Extensions.Contribution contribution) {
+        Bundle bundle = FrameworkUtil.getBundle(contribution.extension().getClass());
+        return bundle == null ? 0 : bundle.getBundleId();
     }
 
     /** Removes an extension. Requests that its handlers are working on continue. */

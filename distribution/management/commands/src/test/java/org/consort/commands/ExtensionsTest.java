@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.consort.spi.access.Role;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +103,28 @@ class ExtensionsTest {
         assertEquals(routes, node.extensions().routes().all().size());
         assertEquals(commands, node.extensions().commands().all().size());
         assertEquals("one", run(node.extensions().commands(), "greet"));
+    }
+
+    @Test
+    void an_extension_that_throws_is_refused_and_does_not_disturb_the_others() throws IOException {
+        node.addExtension(new Offer(null, List.of(), List.of()));
+        node.addExtension(new Extension() {
+            @Override
+            public String name() {
+                return "broken";
+            }
+
+            @Override
+            public Optional<URL> consoleScript() {
+                throw new NoClassDefFoundError("com/example/Gone");
+            }
+        });
+        node.addExtension(offer("one", "greet", "/v1/greeting"));
+
+        List<String> refusals = node.extensions().refusals();
+        assertTrue(refusals.get(0).contains("its name is null"), refusals::toString);
+        assertTrue(refusals.get(1).contains("com/example/Gone"), refusals::toString);
+        assertEquals("one", run(CommandCatalogue.at(endpoint), "greet"));
     }
 
     @Test

@@ -91,7 +91,7 @@ final class PrometheusMetrics {
                                 .build()));
             }
             all.add(snapshot.build());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             LOG.error("the gauge '{}' of an extension is left out of the metrics: {}", gauge.name(), e.toString());
         }
     }

@@ -1,6 +1,5 @@
 package org.consort.host.admission.join;
 
-import org.consort.host.base.wire.FirstLog;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +25,7 @@ import org.consort.host.base.metrics.GroupCounters.Count;
 import org.consort.host.base.network.EarlyFrames;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.network.TransportAddress;
+import org.consort.host.base.wire.FirstLog;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.host.base.wire.Heartbeat;
 import org.consort.host.base.wire.JoinRequest;
@@ -171,8 +171,8 @@ public final class Joiner {
     }
 
     /**
-     * The log that this node may still begin. Once the node has been on another timeline, for example after a force, its
-     * vote must not revive the old timeline.
+     * The log that this node may still begin. Once the node has been on another timeline, for example after a force,
+     * its vote must not revive the old timeline.
      */
     private FirstLog firstLog() {
         FirstLog agreed = recovery.firstLog();

@@ -98,7 +98,10 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         CompletableFuture<Optional<String>> failure = new CompletableFuture<>();
         Consumer<String> fail = why -> context.execute(() -> failure.complete(Optional.of(why)));
         context.environment()
-                .after(TimeUnit.SECONDS.toNanos(EpochLog.OVERDUE_SECONDS), () -> fail.accept("a write to " + disk.where() + " takes more than " + EpochLog.OVERDUE_SECONDS + " s"));
+                .after(
+                        TimeUnit.SECONDS.toNanos(EpochLog.OVERDUE_SECONDS),
+                        () -> fail.accept(
+                                "a write to " + disk.where() + " takes more than " + EpochLog.OVERDUE_SECONDS + " s"));
         Runnable write = () -> {
             try {
                 owner().claim(disk);
@@ -109,7 +112,9 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
             }
         };
         // After the snapshots and deletions of an earlier log, which run on the transfer executor.
-        context.executors().transfer().execute(() -> context.executors().storage().execute(write));
+        context.executors()
+                .transfer()
+                .execute(() -> context.executors().storage().execute(write));
         return failure;
     }
 
