@@ -280,6 +280,11 @@ final class EmbeddedContainer implements AutoCloseable {
      * The result of a method of the group without arguments. Its types are the bundles' own, and unknown to this JVM.
      */
     Object ask(String question) throws Exception {
+        return ask("org.consort.Group", question);
+    }
+
+    /** Like {@link #ask(String)}, for a method of another interface that the host's group implements. */
+    Object ask(String type, String question) throws Exception {
         BundleContext context = framework.getBundleContext();
         for (ServiceReference<?> reference : find("org.consort.internal.osgi.OpenGroup", "")) {
             Object open = context.getService(reference);
@@ -287,7 +292,7 @@ final class EmbeddedContainer implements AutoCloseable {
                 Object group = open.getClass().getMethod("group").invoke(open);
                 return group.getClass()
                         .getClassLoader()
-                        .loadClass("org.consort.Group")
+                        .loadClass(type)
                         .getMethod(question)
                         .invoke(group);
             }

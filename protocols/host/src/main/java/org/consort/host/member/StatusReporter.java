@@ -137,7 +137,7 @@ final class StatusReporter implements MembershipListener {
         for (VoterId voter : voters.ids()) {
             if (present.contains(voter.name()) && voter.memberOf(view).isEmpty()) {
                 return voter.name() + " runs with another disk. If the old one is lost, run 'consort voters replace "
-                        + voter.name() + "', or in an application use Group.changeVoters or the Actuator endpoint";
+                        + voter.name() + "', or in an application use GroupAdmin.changeVoters or the Actuator endpoint";
             }
         }
         if (present.size() == missing.size()) {

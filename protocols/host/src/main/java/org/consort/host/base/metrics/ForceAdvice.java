@@ -32,7 +32,7 @@ public record ForceAdvice(String group, ProtocolStack stack) {
                         + " returned without files (see consort.data), and can't report who else may have the"
                         + " group's state. Only if nobody has";
         return BRING_BACK + ". " + condition + ", force the group with: " + command()
-                + ", or in an application with Group.changeStack or the Actuator endpoint. The group then continues with the state of the reachable"
+                + ", or in an application with GroupAdmin.changeStack or the Actuator endpoint. The group then continues with the state of the reachable"
                 + " nodes, and anything that only the others have is lost";
     }
 
