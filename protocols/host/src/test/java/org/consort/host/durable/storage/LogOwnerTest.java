@@ -32,6 +32,7 @@ class LogOwnerTest {
             LogOwner restarted = new LogOwner("orders", new VoterId("a", 8));
             restarted.claim(disk);
             assertEquals(7, restarted.check(disk).orElseThrow());
+            LogFiles.mark(disk);
 
             for (LogOwner other :
                     List.of(new LogOwner("orders", new VoterId("b", 7)), new LogOwner("bills", new VoterId("a", 7)))) {
