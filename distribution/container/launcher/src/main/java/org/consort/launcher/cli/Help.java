@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consort.commands.CommandCatalogue;
 import org.consort.commands.CommandLine;
@@ -119,38 +120,41 @@ final class Help {
         complete -o default -F _consort consort""";
 
     private final List<Tool> tools;
-    private final CommandCatalogue catalogue;
 
-    private Help(List<Tool> tools, CommandCatalogue catalogue) {
+    /** Most of the launcher's own commands never ask for it, and so need not load the API. */
+    private final Supplier<CommandCatalogue> catalogue;
+
+    private Help(List<Tool> tools, Supplier<CommandCatalogue> catalogue) {
         this.tools = tools;
         this.catalogue = catalogue;
     }
 
     /** Knows the commands of all jars on the class path. */
     static Help installed() {
+        CommandCatalogue all = CommandCatalogue.onClassPath();
         return new Help(
                 ServiceLoader.load(Tool.class).stream()
                         .map(ServiceLoader.Provider::get)
                         .sorted(Comparator.comparing(Tool::help))
                         .toList(),
-                CommandCatalogue.onClassPath());
+                () -> all);
     }
 
     /** Knows this command if it is installed. Searching the class path takes time, so the core's commands avoid it. */
     static Help forCommand(String verb) {
-        Help core = new Help(List.of(), CommandCatalogue.CORE);
-        boolean isComplete =
-                !verb.matches("help|completion|inventory") && core.verbs().contains(verb);
+        Help core = new Help(List.of(), () -> CommandCatalogue.CORE);
+        boolean isComplete = !verb.matches("help|completion|inventory")
+                && (!usage(verb).isEmpty() || core.verbs().contains(verb));
         return isComplete ? core : installed();
     }
 
     /** The same, with other commands for groups. */
     Help with(CommandCatalogue other) {
-        return new Help(tools, other);
+        return new Help(tools, () -> other);
     }
 
     CommandCatalogue catalogue() {
-        return catalogue;
+        return catalogue.get();
     }
 
     Optional<Tool> tool(String verb) {
@@ -181,7 +185,7 @@ final class Help {
     }
 
     List<String> verbs() {
-        return Stream.concat(entries().stream().map(Help::name), catalogue.verbs().stream())
+        return Stream.concat(entries().stream().map(Help::name), catalogue().verbs().stream())
                 .distinct()
                 .toList();
     }
@@ -191,13 +195,13 @@ final class Help {
         entries()
                 .forEach(entry -> text.append("  " + name(entry)
                         + " ".repeat(Math.max(1, 12 - name(entry).length())) + entry.split("\n", -1)[1] + "\n"));
-        return text + "\nFor the groups of a running node, also in its shell:\n\n" + catalogue.overview() + "\n"
-                + HOME_HELP;
+        return text + "\nFor the groups of a running node, also in its shell:\n\n"
+                + catalogue().overview() + "\n" + HOME_HELP;
     }
 
     String of(String verb) {
         String entry = entry(entries(), verb);
-        String requests = catalogue.of(verb).isEmpty() ? "" : catalogue.help("consort ", verb) + NODE_HELP;
+        String requests = catalogue().of(verb).isEmpty() ? "" : catalogue().help("consort ", verb) + NODE_HELP;
         return entry.isEmpty()
                 ? requests
                 : "usage: consort " + entry.replaceFirst("\n(.*)", "\n\n$1.") + "\n"
@@ -218,8 +222,8 @@ final class Help {
             case "commands" -> verbs();
             case "options" -> List.copyOf(CommandLine.options(of(verb)).keySet());
             case "subcommands" ->
-                catalogue.verbs().contains(verb)
-                        ? catalogue.subcommands(verb)
+                catalogue().verbs().contains(verb)
+                        ? catalogue().subcommands(verb)
                         : List.of(entry(entries(), verb)
                                 .split("\n", 2)[0]
                                 .replaceFirst("\\w+ ?\\[?([a-z|]*).*", "$1")

@@ -53,7 +53,7 @@ public final class Main {
             }
             if (verb.equals("shell")) {
                 return shell(help, rest);
-            } else if (CommandRunner.wantsHelp(help.catalogue(), verb, rest, Help.NODE_OPTIONS)) {
+            } else if (wantsHelp(help, verb, rest)) {
                 // The script executes the output of 'run'.
                 System.out.print(verb.equals("run") ? "printf %s " + Lifecycle.quote(help.of(verb)) : help.of(verb));
                 return 0;
@@ -76,6 +76,12 @@ public final class Main {
             System.err.println("consort: " + (e instanceof FileSystemException ? e : e.getMessage()));
             return usage.isEmpty() || verb.equals("doctor") ? CommandException.ERROR : CommandException.FAILED;
         }
+    }
+
+    private static boolean wantsHelp(Help help, String verb, List<String> words) {
+        return Help.usage(verb).isEmpty()
+                ? CommandRunner.wantsHelp(help.catalogue(), verb, words, Help.NODE_OPTIONS)
+                : CommandLine.wantsHelp(words);
     }
 
     /**
