@@ -23,6 +23,7 @@ import org.consort.Group.Condition.Kind;
 import org.consort.GroupSettings;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
+import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.control.machine.ControlFactory;
 import org.consort.database.machine.DatabaseFactory;
@@ -387,6 +388,10 @@ final class OperatorRun {
             return serves(any());
         });
         heal();
+        // A group in memory whose nodes have all crashed may have been bootstrapped again while a model was missing.
+        if (group(roster.get(0)).status().versions().stream().anyMatch(each -> each.level() == VersionLevel.NONE)) {
+            ask(roster.get(0), group -> group.admin().raiseVersionLevels()).orThrow();
+        }
         stack = group(any()).stack();
         modules.check(stack);
     }
