@@ -43,7 +43,7 @@ class DatabaseServiceTest extends ContainerFixture {
         EmbeddedContainer first = containers.get(0);
         Await.until(
                 "all members have announced the model",
-                () -> ((CompletableFuture<?>) first.ask("org.consort.GroupAdmin", "raiseVersionLevels"))
+                () -> ((CompletableFuture<?>) first.ask("admin", "raiseVersionLevels"))
                         .handle((levels, refusal) -> String.valueOf(levels).contains("counter, level=0"))
                         .join(),
                 first::log);

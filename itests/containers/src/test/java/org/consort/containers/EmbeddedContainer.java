@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.Reader;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -277,24 +278,22 @@ final class EmbeddedContainer implements AutoCloseable {
     }
 
     /**
-     * The result of a method of the group without arguments. Its types are the bundles' own, and unknown to this JVM.
+     * The result of a chain of calls on the group, without arguments. Its types are the bundles' own, and unknown to
+     * this JVM.
      */
-    Object ask(String question) throws Exception {
-        return ask("org.consort.Group", question);
-    }
-
-    /** Like {@link #ask(String)}, for a method of another interface that the host's group implements. */
-    Object ask(String type, String question) throws Exception {
+    Object ask(String... methods) throws Exception {
         BundleContext context = framework.getBundleContext();
         for (ServiceReference<?> reference : find("org.consort.internal.osgi.OpenGroup", "")) {
             Object open = context.getService(reference);
             if (open != null) {
-                Object group = open.getClass().getMethod("group").invoke(open);
-                return group.getClass()
-                        .getClassLoader()
-                        .loadClass(type)
-                        .getMethod(question)
-                        .invoke(group);
+                Object result = open.getClass().getMethod("group").invoke(open);
+                Class<?> type = result.getClass().getClassLoader().loadClass("org.consort.Group");
+                for (String name : methods) {
+                    Method method = type.getMethod(name);
+                    result = method.invoke(result);
+                    type = method.getReturnType();
+                }
+                return result;
             }
         }
         return "no group";
