@@ -210,8 +210,8 @@ class FeatureCommandsTest {
         TestHome b = homes.get(1);
         b.addToGroup("features.unprotected = false");
         Await.until("b refuses the feature", () -> b.status().contains("security level none"), b::log);
-        b.run("status").expect(2).prints("problem: features of group 'test'");
-        Await.until("the probe fails", () -> readiness().body().contains("features of group"), b::log);
+        b.run("status").expect(2).prints("can't run the group's features");
+        Await.until("the probe fails", () -> readiness().body().contains("a model of group 'test' has failed"), b::log);
         assertEquals(503, readiness().statusCode());
         assertFalse(readiness().body().contains("security"), readiness()::body);
         consort("feature list --home home0").expect(0).prints("security level none");

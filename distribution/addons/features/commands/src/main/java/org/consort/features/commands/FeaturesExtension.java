@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Member;
-import org.consort.VersionLevel;
 import org.consort.commands.Command;
 import org.consort.commands.Extension;
 import org.consort.commands.InventoryList;
@@ -25,7 +24,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
-/** Adds features to the commands, the HTTP API, the console and the health checks. */
+/** Adds features to the commands, the HTTP API and the console. */
 @Component(service = Extension.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class FeaturesExtension implements Extension {
 
@@ -97,24 +96,5 @@ public final class FeaturesExtension implements Extension {
                                 && report.problem().isEmpty() == isRunning))
                 .map(Member::name)
                 .toList();
-    }
-
-    /** A node that deploys features is ready only when it runs those of its groups. */
-    @Override
-    public Optional<Fault> check(Group group) {
-        if (reader == null
-                || group.status().versions().stream()
-                        .anyMatch(each -> each.module().equals(MODEL) && each.level() == VersionLevel.NONE)) {
-            return Optional.empty();
-        }
-        String subject = "features of group '" + group.name() + "'";
-        try {
-            return group.get(Features.class)
-                    .whyNotReady()
-                    .map(why -> new Fault("the " + subject + " are not running", subject + ": " + why));
-        } catch (IllegalArgumentException e) {
-            // The group does not have the model.
-            return Optional.empty();
-        }
     }
 }

@@ -1,19 +1,15 @@
 package org.consort.features.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.commands.CommandCatalogue;
@@ -21,8 +17,6 @@ import org.consort.commands.CommandException;
 import org.consort.commands.CommandRunner;
 import org.consort.commands.Endpoint;
 import org.consort.commands.InventoryList;
-import org.consort.feature.FeatureReader;
-import org.consort.feature.Features;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -81,24 +75,5 @@ class FeaturesExtensionTest {
                         + " does not have. To add it, see docs/guide/extending.md",
                 assertThrows(IllegalArgumentException.class, () -> list.items().apply(group))
                         .getMessage());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"true, starting, false", "true, , true", "false, starting, true"})
-    void a_node_that_deploys_is_ready_only_with_its_features(boolean deploys, String whyNotReady, boolean isReady) {
-        Features features = proxy(Features.class, (self, method, arguments) -> Optional.ofNullable(whyNotReady));
-        Group group = proxy(
-                Group.class,
-                (self, method, arguments) ->
-                        method.getName().equals("get") ? features : method.invoke(CONSORT.group("a"), arguments));
-        FeaturesExtension extension = new FeaturesExtension();
-        extension.reader = deploys ? proxy(FeatureReader.class, (self, method, arguments) -> null) : null;
-
-        assertEquals(isReady, extension.check(group).isEmpty());
-        extension.check(group).ifPresent(fault -> assertFalse(fault.summary().contains(whyNotReady)));
-    }
-
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

@@ -140,11 +140,13 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
         submitter.transfer(state);
         driver.drive(state);
         whyNotReady = driver.whyNotReady(state);
-        whyNotReady
-                .filter(why -> driver.hasFailed(state))
-                .ifPresentOrElse(
-                        why -> context().raise(RUNTIME_KEY, new Condition(Condition.Kind.MODEL_FAILED, why)),
-                        () -> context().clear(RUNTIME_KEY));
+        if (whyNotReady.isPresent() && registry.runtime().isPresent()) {
+            report(
+                    driver.hasFailed(state) ? Condition.Kind.MODEL_FAILED : Condition.Kind.MODEL_STARTING,
+                    whyNotReady.get());
+        } else {
+            context().clear(RUNTIME_KEY);
+        }
         boolean hasFeatures = !state.installed().features().isEmpty();
         if (!ticking && (hasFeatures || state.rollout().isPresent() || driver.needsTicks())) {
             ticking = true;
@@ -175,8 +177,18 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
         }
     }
 
-    /** Notices a change of the registry. Any thread. */
+    private void report(Condition.Kind kind, String why) {
+        context().raise(RUNTIME_KEY, new Condition(kind, why));
+    }
+
+    /**
+     * Reacts to a runtime that was attached or detached. A new runtime makes the node not ready before this method
+     * returns, even if the group's thread is busy. May be called on any thread.
+     */
     void wake() {
+        if (registry.runtime().isPresent()) {
+            report(Condition.Kind.MODEL_STARTING, RuntimeDriver.STARTING);
+        }
         context().execute(this::act);
     }
 

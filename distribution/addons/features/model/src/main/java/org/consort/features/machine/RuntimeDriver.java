@@ -22,6 +22,8 @@ final class RuntimeDriver {
 
     static final Optional<String> NOT_A_MEMBER = Optional.of("this node is not in the group");
 
+    static final String STARTING = "starting the group's features";
+
     private static final int RETRY_TICKS = 5;
 
     private final StateMachineContext context;
@@ -195,7 +197,7 @@ final class RuntimeDriver {
     Optional<String> whyNotReady(FeatureState state) {
         Optional<MemberStatus> status = state.status(self);
         if (status.isEmpty() || isWithdrawing) {
-            return Optional.of(recovery.map(FeatureRecovery::activity).orElse("starting the group's features"));
+            return Optional.of(recovery.map(FeatureRecovery::activity).orElse(STARTING));
         }
         return status.map(MemberStatus::problem)
                 .filter(problem -> !problem.isEmpty())

@@ -257,6 +257,24 @@ class DeploymentTest {
     }
 
     @Test
+    void a_joiner_reports_model_starting_from_the_attachment_of_its_runtime_until_its_features_run() {
+        installOne();
+        Node joiner = cluster.join();
+        cluster.settle();
+        assertEquals(Map.of(), joiner.conditions(), "a node without a runtime has no features to wait for");
+
+        joiner.holds = true;
+        joiner.attach();
+        assertTrue(joiner.conditions().toString().contains("MODEL_STARTING"), joiner.conditions()::toString);
+        cluster.tick(3);
+        assertTrue(joiner.conditions().toString().contains("MODEL_STARTING"), joiner.conditions()::toString);
+
+        joiner.release();
+        cluster.settle();
+        assertEquals(Map.of(), joiner.conditions());
+    }
+
+    @Test
     void a_joiner_whose_report_a_decision_overtakes_is_not_ready() {
         installOne();
         Node joiner = cluster.join();
