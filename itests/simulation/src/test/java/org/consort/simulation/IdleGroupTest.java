@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
-import org.consort.host.base.wire.FrameKind;
-import org.consort.testkit.sim.SentFrame;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,12 +26,6 @@ class IdleGroupTest extends Scenarios {
 
     private long framesIn(long millis) {
         return cluster.framesIn(millis, (from, to, frame) -> true);
-    }
-
-    /** Without the protocol's frames: a protocol keeps asking for a member that does not acknowledge entries. */
-    private long hostFramesIn(long millis) {
-        return cluster.framesIn(
-                millis, (from, to, frame) -> SentFrame.bytes(frame).get(0) != FrameKind.PROTOCOL);
     }
 
     @Test
@@ -65,17 +57,32 @@ class IdleGroupTest extends Scenarios {
         cluster.settings = cluster.settings.with("suspicion.timeout.ms", "60000");
         start(5);
         cluster.pause("n4");
+        // The baseline includes the protocol's probes, which begin with the first entry that n4 does not acknowledge.
+        cluster.submit("n0", "n4 misses this entry");
         cluster.run(2_000);
-        long usual = hostFramesIn(5_000);
+        long usual = framesIn(5_000);
 
         for (int i = 0; i < 100; i++) {
             cluster.await("an entry", cluster.group("n0").submit(ByteBuffer.allocate(60_000))::isDone);
         }
         cluster.run(2_000);
 
-        // There may be fewer, because a frame of the protocol makes a heartbeat unnecessary.
-        long frames = hostFramesIn(5_000);
-        assertTrue(frames <= 1.1 * usual, frames + " frames instead of " + usual);
+        assertEquals(usual, framesIn(5_000), usual / 10.0);
+        assertEquals(5, cluster.group("n0").view().size(), "the entries are kept only while n4 is a member");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n0", "n2", "n4"})
+    void a_silent_member_stays_until_the_suspicion_timeout_even_if_no_entry_was_ordered_since_the_last_join(
+            String silent) {
+        cluster.settings = cluster.settings.with("suspicion.timeout.ms", "60000");
+        start(5);
+
+        cluster.pause(silent);
+        cluster.submit("n1", "the first entry");
+        cluster.run(5_000);
+
+        assertEquals(5, cluster.group("n1").view().size());
     }
 
     /** A lease lasts for 1.5 s. */

@@ -79,9 +79,15 @@ final class OverdueMembers {
         bypassingNanos += monitor.periodNanos();
         // A suspected member does not count for the quorum, so a complaint would block the group permanently.
         boolean canExclude = !policy.needsBypassed();
+        // Only a member's predecessor in the view always hears from that member, by the handshake. In an idle group,
+        // the other members can't tell a member that never entered from a member that has fallen silent since.
+        int successor = (ring.self() + 1) % ring.size();
         for (int rank = 0; rank < ring.size(); rank++) {
             unsteadyNanos[rank] += policy.isUnsteady(rank) ? monitor.periodNanos() : 0;
-            if (ring.isBypassed(rank) && unseen.get(rank) && bypassingNanos > SuccessorHandshake.ENTRY_TIMEOUT_NANOS) {
+            if (rank == successor
+                    && ring.isBypassed(rank)
+                    && unseen.get(rank)
+                    && bypassingNanos > SuccessorHandshake.ENTRY_TIMEOUT_NANOS) {
                 context.complain(
                         ring.id(rank), "it has not entered view " + ring.view().number());
             } else if (canExclude && unsteadyNanos[rank] > UNSTEADY_TIMEOUTS * monitor.timeoutNanos(rank)) {
