@@ -14,10 +14,10 @@
 
   <properties>
     <!-- The measured products are declared only here, because no other module needs them. -->
-    <jgroups.version>5.5.7.Final</jgroups.version>
+    <jgroups.version>5.5.9.Final</jgroups.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
-    <hazelcast.version>5.3.8</hazelcast.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
+    <hazelcast.version>5.7.0</hazelcast.version>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <jmh.version>1.36</jmh.version>

@@ -80,7 +80,8 @@ final class BenchmarkMember {
             String[] words = line.split(" ");
             switch (words[0]) {
                 case "LEADER" -> out.println("LEADER " + adapter.isLeader());
-                case "GO" -> runMeasurement(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
+                case "GO" -> start(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
+                case "MEASURE" -> measure(Long.parseLong(words[1]));
                 case "STOP" -> sender.stop();
                 case "TALLY" -> out.println("TALLY " + tally());
                 case "KILLED" -> killed(Long.parseLong(words[1]), Long.parseLong(words[2]));
@@ -100,15 +101,14 @@ final class BenchmarkMember {
         goneAt = gone;
     }
 
-    private void runMeasurement(long startNanos, boolean mustSend) {
+    private void start(long startNanos, boolean mustSend) {
         sends = mustSend;
         if (sends) {
             sender.start(startNanos, startNanos + plan.unthrottledNanos(), plan.ratePerMember());
         }
-        if (plan.work() == Work.FAIL || plan.work() == Work.SWITCH) {
-            return;
-        }
-        long from = startNanos + plan.warmNanos();
+    }
+
+    private void measure(long from) {
         long until = from + plan.measuredNanos();
         // Called once before the measurement, to load classes.
         count();

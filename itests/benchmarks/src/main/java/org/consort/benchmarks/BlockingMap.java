@@ -3,15 +3,31 @@ package org.consort.benchmarks;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
 
-/** A product's {@link Map}, whose methods wait for their outcome, with a lock for each key. */
-record BlockingMap(Map<Integer, byte[]> map, IntConsumer lockAndUnlock) implements ReplicatedMap {
+/**
+ * Adapts a product's {@link Map}, whose methods block, together with its asynchronous write and its lock for each key.
+ */
+record BlockingMap(
+        Map<Integer, byte[]> map, BiFunction<Integer, byte[], CompletionStage<?>> asyncPut, IntConsumer lockAndUnlock)
+        implements ReplicatedMap {
 
     @Override
     public Request put(int key, byte[] value) {
         map.put(key, value);
         return () -> 0;
+    }
+
+    @Override
+    public Request putAsync(int key, byte[] value) {
+        CompletableFuture<?> written = asyncPut.apply(key, value).toCompletableFuture();
+        return () -> {
+            written.get();
+            return 0;
+        };
     }
 
     @Override

@@ -54,7 +54,8 @@ final class ConsortApiAdapter implements ProductAdapter {
     @Override
     public Optional<ReplicatedMap> map() {
         Map<Integer, Lock> locks = new ConcurrentHashMap<>();
-        return Optional.of(new BlockingMap(DistributedMap.of(group, "bench", Integer.class, byte[].class), key -> {
+        DistributedMap<Integer, byte[]> map = DistributedMap.of(group, "bench", Integer.class, byte[].class);
+        return Optional.of(new BlockingMap(map, map::putAsync, key -> {
             Lock lock = locks.computeIfAbsent(key, first -> DistributedLock.of(group, "lock-" + key));
             lock.lock();
             lock.unlock();

@@ -13,6 +13,14 @@ final class GroupRun {
     private static final long HEADSTART_NANOS = 300_000_000;
     private static final int NOBODY = -1;
 
+    /** With {@code warm=auto}, the first measurement has its middle at this time after the start. */
+    private static final long EARLY_NANOS = 15_000_000_000L;
+
+    /** The JVMs are warm when the JIT compiler takes less than this share of their processor time. */
+    private static final double WARM_COMPILER_PERCENT = 5;
+
+    private static final long WARM_LIMIT_NANOS = 600_000_000_000L;
+
     private final RunPlan plan;
     private final RunFolders folders;
 
@@ -46,7 +54,11 @@ final class GroupRun {
                 return line.addAll(new ProtocolChangeWork(plan, members).run(start))
                         .addAll(DeliveryCheck.of(members).line(plan.product().ordersTotally()));
             }
-            line.addAll(measured(members, start)).add("leader", leader);
+            line.addAll(
+                            plan.isWarmUpAutomatic()
+                                    ? measureUntilWarm(members, start)
+                                    : measure(members, start + plan.warmNanos()))
+                    .add("leader", leader);
             return (sender == NOBODY ? line : line.add("sender_index", sender))
                     .addAll(DeliveryCheck.of(members).line(plan.product().ordersTotally()));
         } finally {
@@ -70,14 +82,36 @@ final class GroupRun {
         return leads && leader >= 0 ? leader : (Math.max(leader, 0) + 1) % plan.members();
     }
 
-    private ResultLine measured(MemberProcesses members, long start) throws IOException, InterruptedException {
-        long from = start + plan.warmNanos();
+    /** Repeats the measurement, and returns the first result for which the JIT compiler was quiet. */
+    private ResultLine measureUntilWarm(MemberProcesses members, long start) throws IOException, InterruptedException {
+        if (!CompilerLoad.now(members.processes()).isKnown()) {
+            throw new IOException("warm=auto needs Linux and HotSpot's JIT compiler: give the warm-up in milliseconds");
+        }
+        long from = start + Math.max(0, EARLY_NANOS - plan.measuredNanos() / 2);
+        ResultLine early = measure(members, from);
+        ResultLine line = early;
+        while (line.number("jit_pct") >= WARM_COMPILER_PERCENT) {
+            from = System.nanoTime() + HEADSTART_NANOS;
+            if (from - start > WARM_LIMIT_NANOS) {
+                throw new IOException("after ten minutes, the JIT compiler still takes " + line.text("jit_pct")
+                        + " % of the processor time: give the warm-up in milliseconds");
+            }
+            line = measure(members, from);
+        }
+        return line.add("warm_s", (from - start) / 1e9, 0).add("early_msgs_s", early.text("msgs_s"));
+    }
+
+    private ResultLine measure(MemberProcesses members, long from) throws IOException, InterruptedException {
+        List<ProcessHandle> processes = members.processes();
+        members.sendToAll("MEASURE " + from);
         // Called once before the measurement, to load classes.
-        CpuLoad.now(members.processes());
+        CpuLoad.now(processes);
         Await.sleepUntil(from);
-        CpuLoad before = CpuLoad.now(members.processes());
+        CpuLoad before = CpuLoad.now(processes);
+        CompilerLoad compilersBefore = CompilerLoad.now(processes);
         Await.sleepUntil(from + plan.measuredNanos());
-        CpuLoad after = CpuLoad.now(members.processes());
+        CpuLoad after = CpuLoad.now(processes);
+        CompilerLoad compilers = CompilerLoad.now(processes);
         List<ResultLine> results = new ArrayList<>();
         members.await("RESULT").forEach(answer -> results.add(ResultLine.parse(answer)));
         DoubleStream each = results.stream().mapToDouble(r -> r.number("all"));
@@ -103,6 +137,12 @@ final class GroupRun {
                     .mapToDouble(result -> result.number(key))
                     .max()
                     .ifPresent(most -> line.add(key, most, 0));
+        }
+        if (compilers.isKnown()) {
+            line.add(
+                    "jit_pct",
+                    100 * compilers.nanosSince(compilersBefore) / Math.max(1, cores * plan.measuredNanos()),
+                    1);
         }
         return line.addAll(latency(results))
                 .add("cpu_us_op", cores * 1e6 / Math.max(1, rate), 2)

@@ -20,8 +20,11 @@ final class Latencies {
         return new Histogram(MAX_NANOS, 3);
     }
 
-    /** Starts or stops the measurement. */
+    /** Starts a new measurement, or stops the current measurement. */
     void measure(boolean count) {
+        if (count) {
+            measured.reset();
+        }
         current = count ? measured : others;
     }
 

@@ -48,7 +48,8 @@ final class MapBenchmarkMember {
             String[] words = line.split(" ");
             switch (words[0]) {
                 case "LEADER" -> out.println("LEADER " + adapter.isLeader());
-                case "GO" -> runMeasurement(Long.parseLong(words[1]));
+                case "GO" -> clients.forEach(client -> client.start(Long.parseLong(words[1])));
+                case "MEASURE" -> measure(Long.parseLong(words[1]));
                 case "STOP" -> clients.forEach(MapClient::stop);
                 case "TALLY" -> out.println("TALLY " + tally());
                 default -> throw new IOException("unknown command: " + line);
@@ -56,10 +57,8 @@ final class MapBenchmarkMember {
         }
     }
 
-    private void runMeasurement(long startNanos) {
-        long from = startNanos + plan.warmNanos();
+    private void measure(long from) {
         long until = from + plan.measuredNanos();
-        clients.forEach(client -> client.start(startNanos));
         Await.sleepUntil(from);
         clients.forEach(client -> client.latencies().measure(true));
         long before = sum(MapClient::done);

@@ -128,6 +128,7 @@ final class MapClient {
             case LOCK -> map.lockAndUnlock(key);
             case READ -> number < versions.length ? map.put(key, value(number)) : map.read(key);
             case CAS -> map.replace(key, versions[at], value(number));
+            case PUT_ASYNC -> map.putAsync(key, value(number));
             default -> map.put(key, value(number));
         };
     }

@@ -15,10 +15,20 @@ import org.consort.processes.Program;
 /**
  * The members of one group, each in a separate process.
  *
- * <p>Commands and answers: READY when the group is complete; LEADER? → true or false; GO start sends → RESULT after the
- * measured window; STOP; TALLY → counters; KILLED at; PROGRESS → whether a message sent since was delivered; GAP →
- * pauses; SWITCH times rest → SWITCHED with spans; GAPS spans → the longest gap in each; PAUSES → the pauses that the
- * product itself reports.
+ * <p>The driver sends each member commands as lines of text, and reads the responses:
+ *
+ * <ul>
+ *   <li>A member prints {@code READY} when the group is complete.
+ *   <li>{@code LEADER} returns whether the member is the leader.
+ *   <li>{@code GO start sends} starts the workload at the given time, and {@code STOP} ends the workload.
+ *   <li>{@code MEASURE from} measures from the given time on, and returns a {@code RESULT}.
+ *   <li>{@code TALLY} returns the counters for the delivery check.
+ *   <li>{@code KILLED at gone} announces a kill. {@code PROGRESS} returns whether a message that was sent after the
+ *       kill has been delivered, and {@code GAP} returns the pauses around the kill.
+ *   <li>{@code SWITCH times rest} changes the protocol, and returns the time span of each change as {@code SWITCHED}.
+ *       {@code GAPS spans} returns the longest delivery gap in each span.
+ *   <li>{@code PAUSES} returns the pauses that the product itself reports.
+ * </ul>
  */
 final class MemberProcesses implements AutoCloseable {
 

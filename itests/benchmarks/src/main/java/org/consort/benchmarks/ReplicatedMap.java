@@ -11,6 +11,11 @@ interface ReplicatedMap {
     /** Writes a row unconditionally. */
     Request put(int key, byte[] value) throws Exception;
 
+    /** Like {@link #put}, but never waits. Only a product whose {@code put} blocks has to override this method. */
+    default Request putAsync(int key, byte[] value) throws Exception {
+        return put(key, value);
+    }
+
     /** Writes a row if it has this version; 0 means that it must not exist. */
     Request replace(int key, long version, byte[] value) throws Exception;
 

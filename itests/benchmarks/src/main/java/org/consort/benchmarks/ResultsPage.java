@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -36,14 +37,22 @@ final class ResultsPage {
             # Performance
 
             These results are for three members that run as processes on one machine, %s.
-            They are from one batch, in which the products ran alternately. The option `warm` is the warm-up in milliseconds.
+            A result with a range is the median of several runs, in which the products took turns. Every other result says "one run".
+            Runs on this machine differ by a fifth or more, so a factor between 0.8 and 1.25 from one run shows no clear difference.
+
+            Three JVMs on few cores spend a long time compiling their code. A run with the option `warm=auto` is therefore measured only when
+            the JIT compiler takes less than 5 %% of the processor time. The column *warm-up* shows how long that took, and the column
+            *after 15 s* shows the operations per second while the JVMs were still compiling. In other runs, `warm` is a fixed time in milliseconds.
+
             `itests/benchmarks/run page` generates this page from [performance.txt](performance.txt). To run the benchmarks
             yourself, see [Benchmarks](../internals/benchmarks.md).
             """;
 
     private static final String LINKS = """
 
-            Between machines, the link is usually the limit. In the first tables, `tc tbf` limits what each member can send, and each sender tries
+            ## Links with a limited rate
+
+            Between machines, the link is usually the limit. In the next three tables, `tc tbf` limits what each member can send, and each sender tries
             to keep 8 MB outstanding. Without multicast, no protocol can deliver more than n/(n − 1) times the link's rate, or
             the link's rate if there is one sender. That limit includes the headers of TCP and IP, so about 96 % is the most that can be reached.
             The quorum protocol's leader sends everything to both followers, so it can reach only half of that.
@@ -53,21 +62,14 @@ final class ResultsPage {
     private static final String SUMMARY = """
 
             ## Summary
-            %s
-            The table compares Consort's best median with the best median of any other product. A factor above 1 means
+
+            The table compares Consort's best result with the best result of any other product. A factor above 1 means
             that Consort is better. Unless the links are limited or delayed, the members talk over the loopback, where the processors are the limit.
 
-            | | Consort | best other product | factor |
-            |---|---|---|---|
+            | | Consort | best other product | factor | runs |
+            |---|---|---|---|---|
             %s
-            ![Medians by product](performance.svg)
-            """;
-
-    private static final String HEADLINE = """
-
-            **Through its public API, Consort orders %s times as many messages as %s:** %s per second
-            against %s. All members send 1 KiB with `Group.submit` over the ring, and receive with a `GroupListener`.
-            Consort was warmed up for %d s, and JGroups for %d s. Until the JVMs have compiled their code, both are slower.
+            ![Results by product](performance.svg)
             """;
 
     private static final String AFTER = """
@@ -80,8 +82,8 @@ final class ResultsPage {
               there without fsync.
             - **Hazelcast** keeps each entry on two of the three members, and does not order writes to different keys. Its locks are those of `IMap`,
               which have no fencing tokens. Consort keeps everything on all members.
-            - **Batches.** The machine's speed varies by up to a factor of two between batches, and by a fifth or more between runs.
-              Where a row has one run, a factor between 0.8 and 1.25 shows no clear difference.
+            - **Versions.** `itests/benchmarks/pom.xml` lists the releases of the other Java products. etcd is version 3.4, from Debian 12.
+            - **Batches.** The machine's speed varies by up to a factor of two between batches, so compare only results within one table.
             - **Idle nodes** ran with the JVM's defaults. Their figures include Consort's crash reporter, a second JVM. Resident
               memory counts the JDK's files once for each JVM, although they are shared; private memory leaves them out.
             - **JVMs.** With three members under load, each had 1 GiB of pre-touched heap and used G1. Otherwise the products ran with their defaults,
@@ -96,20 +98,24 @@ final class ResultsPage {
             The fault lasts `time` ms. A longer wait means that the product did not resume until the fault was over. Rows
             that name another victim or one direction are [variants](../internals/benchmarks.md#silent-members).
 
-            | | median | min … max | victim serves again after, ms | most acknowledged writes lost | runs | options |
-            |---|---|---|---|---|---|---|
+            | | result | range | victim serves again after, ms | most acknowledged writes lost | options |
+            |---|---|---|---|---|---|
             """;
 
     private static final String MEMBERS = "3";
 
-    /** The middle of an early measurement. */
-    private static final long EARLY_MILLIS = 15_000;
+    private static final List<Column> WARM_UP_COLUMNS =
+            List.of(new Column("warm-up, s", "warm_s"), new Column("after 15 s, ops/s", "early_msgs_s"));
 
     /** A set of comparable runs, and the value to compare. */
     private record Topic(String title, String work, String size, String measured, Kind kind) {
 
         Topic(String title, String work, String size, String measured) {
             this(title, work, size, measured, Kind.PLAIN);
+        }
+
+        boolean isMoreBetter() {
+            return List.of("msgs_s", "link_pct").contains(measured);
         }
 
         boolean isOf(ResultLine run) {
@@ -131,8 +137,7 @@ final class ResultsPage {
         PACED,
         /** Another number of members. */
         SCALED,
-        /** Like {@link #PLAIN}, while the JVMs still compile. */
-        EARLY,
+
         /** Over links with delay and loss. */
         LOSSY,
         /** The same at a fixed rate. */
@@ -159,9 +164,7 @@ final class ResultsPage {
             if (run.has("delay") || run.has("loss")) {
                 return run.has("rate") ? LOSSY_PACED : LOSSY;
             }
-            if (run.has("warm") && run.has("meas") && run.count("warm") + run.count("meas") / 2 == EARLY_MILLIS) {
-                return EARLY;
-            }
+
             if (run.text("disk").equals("yes")) {
                 return DURABLE;
             }
@@ -206,7 +209,7 @@ final class ResultsPage {
             return switch (this) {
                 case PLAIN, DURABLE, LINK -> "";
                 case OTHER_LINK -> ", " + run.text("link") + " Mbit/s";
-                case EARLY -> run.text("jvm").contains("Inline") ? ", less inlining" : "";
+
                 case LOSSY, LOSSY_PACED -> run.has("loss") ? ", " + run.text("loss") + " % loss" : "";
                 case IDLE -> run.has("groups") ? ", after " + warmUpSeconds(run) + " s" : "";
                 case PACED -> ", " + BarChart.format(run.number("rate")) + "/s";
@@ -236,12 +239,6 @@ final class ResultsPage {
                     "p50_us",
                     Kind.LOSSY),
             THROUGHPUT,
-            new Topic(
-                    "All members send 1 KiB, 15 s after the start: messages per second",
-                    "all",
-                    "1024",
-                    "msgs_s",
-                    Kind.EARLY),
             new Topic("One member sends 1 KiB: messages per second", "one", "1024", "msgs_s"),
             new Topic("All members send 100 bytes: messages per second", "all", "100", "msgs_s"),
             new Topic("All members send 16 KiB: messages per second", "all", "16384", "msgs_s"),
@@ -251,9 +248,14 @@ final class ResultsPage {
             new Topic("At a fixed rate, 1 KiB: median latency in µs", "all", "1024", "p50_us", Kind.PACED),
             new Topic("At a fixed rate, 1 KiB: 99.9th percentile latency in µs", "all", "1024", "p999_us", Kind.PACED),
             new Topic("One message outstanding: median latency in µs", "lat", "1024", "p50_us"),
-            new Topic("Writes to a map, 16 threads per member: writes per second", "put", "1024", "msgs_s"),
+            new Topic("Blocking writes to a map, 16 threads per member: writes per second", "put", "1024", "msgs_s"),
+            new Topic("Asynchronous writes to a map: writes per second", "put-async", "1024", "msgs_s"),
             new Topic(
-                    "The same with the log on disk (fsync): writes per second", "put", "1024", "msgs_s", Kind.DURABLE),
+                    "Blocking writes with the log on disk (fsync): writes per second",
+                    "put",
+                    "1024",
+                    "msgs_s",
+                    Kind.DURABLE),
             new Topic("Lock and unlock, 16 threads per member: pairs per second", "lock", "100", "msgs_s"),
             new Topic("kill -9 of the leader: ms without deliveries", "fail", "1024", "gap_ms"),
             new Topic(
@@ -310,8 +312,8 @@ final class ResultsPage {
         Files.writeString(
                 folder.resolve("performance.md"),
                 BEFORE.formatted(page.machine)
+                        + SUMMARY.formatted(best)
                         + (links.isEmpty() ? "" : LINKS + links)
-                        + SUMMARY.formatted(page.headline(), best)
                         + tables
                         + AFTER);
         Files.writeString(folder.resolve("performance.svg"), BarChart.draw(panels));
@@ -322,32 +324,6 @@ final class ResultsPage {
         return run.has("protocol")
                 ? "Consort, " + run.text("protocol")
                 : NAMES.getOrDefault(run.text("peer"), run.text("peer"));
-    }
-
-    /**
-     * Compares the default stack, as an application uses it, with the fastest JGroups. Empty unless both were measured.
-     */
-    private String headline() {
-        Topic topic = THROUGHPUT;
-        List<ResultLine> runs = runs(topic);
-        Optional<ResultLine> ours = runs.stream()
-                .filter(run -> bar(run, topic).label().equals(NAMES.get("consort-api")))
-                .reduce((slower, faster) -> faster);
-        Optional<ResultLine> theirs = runs.stream()
-                .filter(run -> run.text("peer").startsWith("jgroups-tcp"))
-                .reduce((slower, faster) -> faster);
-        if (ours.isEmpty() || theirs.isEmpty()) {
-            return "";
-        }
-        Bar consort = bar(ours.get(), topic);
-        Bar jgroups = bar(theirs.get(), topic);
-        return HEADLINE.formatted(
-                BarChart.format(consort.median() / jgroups.median()),
-                jgroups.label(),
-                BarChart.format(consort.median()),
-                BarChart.format(jgroups.median()),
-                warmUpSeconds(ours.get()),
-                warmUpSeconds(theirs.get()));
     }
 
     private static long warmUpSeconds(ResultLine run) {
@@ -384,23 +360,34 @@ final class ResultsPage {
     }
 
     private static void table(Topic topic, List<ResultLine> runs, StringBuilder text) {
-        List<Column> columns = topic.kind().columns();
-        text.append("\n## %s\n\n| | median | min … max | %s | runs | options |\n|---|---|---|---|---|---|---|---|\n"
-                .formatted(topic.title(), columns.stream().map(Column::title).collect(Collectors.joining(" | "))));
+        List<Column> columns = new ArrayList<>(topic.kind().columns());
+        if (runs.stream().anyMatch(run -> run.has("warm_s"))) {
+            columns.addAll(0, WARM_UP_COLUMNS);
+        }
+        text.append("\n## %s\n\n| | result | range | %s | options |\n|---|---|---|%s---|\n"
+                .formatted(
+                        topic.title(),
+                        columns.stream().map(Column::title).collect(Collectors.joining(" | ")),
+                        "---|".repeat(columns.size())));
         for (ResultLine run : runs) {
             Bar bar = bar(run, topic);
-            text.append("| %s | %s | %s … %s | %s | %s | %s |%n"
+            text.append("| %s | %s | %s | %s | %s |%n"
                     .formatted(
                             bar.label(),
                             BarChart.format(bar.median()),
-                            BarChart.format(bar.min()),
-                            BarChart.format(bar.max()),
+                            range(run, bar),
                             columns.stream()
                                     .map(column -> median(run, column.key()))
                                     .collect(Collectors.joining(" | ")),
-                            run.text("runs"),
                             options(run)));
         }
+    }
+
+    private static String range(ResultLine run, Bar bar) {
+        return run.count("runs") == 1
+                ? "one run"
+                : "%s to %s in %d runs"
+                        .formatted(BarChart.format(bar.min()), BarChart.format(bar.max()), run.count("runs"));
     }
 
     private static void silenceTable(Topic topic, List<ResultLine> runs, StringBuilder text) {
@@ -409,15 +396,13 @@ final class ResultsPage {
             Bar bar = bar(run, topic);
             String back = run.has("back_ms") ? BarChart.format(Double.parseDouble(median(run, "back_ms"))) : "";
             String never = run.has("never_back") ? " (not back in " + run.text("never_back") + " runs)" : "";
-            text.append("| %s | %s | %s … %s | %s | %s | %s | %s |%n"
+            text.append("| %s | %s | %s | %s | %s | %s |%n"
                     .formatted(
                             bar.label(),
                             BarChart.format(bar.median()),
-                            BarChart.format(bar.min()),
-                            BarChart.format(bar.max()),
+                            range(run, bar),
                             (back + never).strip(),
                             Math.round(Double.parseDouble(run.text("lost").replaceAll(".*\\.\\.|]", ""))),
-                            run.text("runs"),
                             options(run)));
         }
     }
@@ -460,32 +445,39 @@ final class ResultsPage {
     /** Compares Consort's best result with the best of the other products; empty if either is missing. */
     private static String compared(Topic topic, List<ResultLine> runs) {
         boolean hasPublicApi = runs.stream().anyMatch(run -> run.text("peer").equals("consort-api"));
-        List<Bar> bars = runs.stream()
+        List<ResultLine> comparable = runs.stream()
                 .filter(run -> !(hasPublicApi && isInHost(run)))
                 .filter(run -> !isPipelined(run))
                 .filter(run -> !(run.has("groups") && run.has("warm")))
-                .filter(run -> (topic.kind() != Kind.SILENCE && topic.kind() != Kind.EARLY)
+                .filter(run -> topic.kind() != Kind.SILENCE
                         || topic.kind().labelSuffix(run).isEmpty())
-                .map(run -> bar(run, topic))
                 .toList();
-        boolean isMoreBetter = List.of("msgs_s", "link_pct").contains(topic.measured());
-        Comparator<Bar> better = Comparator.comparingDouble(bar -> isMoreBetter ? bar.median() : -bar.median());
-        Optional<Bar> ours =
-                bars.stream().filter(bar -> bar.category() == Category.OURS).max(better);
-        Optional<Bar> others =
-                bars.stream().filter(bar -> bar.category() == Category.OTHERS).max(better);
+        Optional<ResultLine> ours = best(topic, comparable, Category.OURS);
+        Optional<ResultLine> others = best(topic, comparable, Category.OTHERS);
         if (topic.kind() == Kind.PACED || topic.kind() == Kind.SCALED || ours.isEmpty() || others.isEmpty()) {
             return "";
         }
-        double times = ours.get().median() / others.get().median();
-        return "| %s | %s (%s) | %s (%s) | **%s** |%n"
+        Bar consort = bar(ours.get(), topic);
+        Bar other = bar(others.get(), topic);
+        double times = consort.median() / other.median();
+        long count = Math.min(ours.get().count("runs"), others.get().count("runs"));
+        return "| %s | %s (%s) | %s (%s) | **%s** | %s |%n"
                 .formatted(
                         topic.title(),
-                        BarChart.format(ours.get().median()),
-                        ours.get().label(),
-                        BarChart.format(others.get().median()),
-                        others.get().label(),
-                        BarChart.format(isMoreBetter ? times : 1 / times));
+                        BarChart.format(consort.median()),
+                        consort.label(),
+                        BarChart.format(other.median()),
+                        other.label(),
+                        String.format(Locale.ROOT, "%.2f", topic.isMoreBetter() ? times : 1 / times),
+                        count == 1 ? "one run" : "medians of " + count);
+    }
+
+    /** Prefers the results with the most runs, so that a single lucky run does not displace a median. */
+    private static Optional<ResultLine> best(Topic topic, List<ResultLine> runs, Category category) {
+        return runs.stream()
+                .filter(run -> bar(run, topic).category() == category)
+                .max(Comparator.<ResultLine>comparingLong(run -> run.count("runs"))
+                        .thenComparingDouble(run -> bar(run, topic).median() * (topic.isMoreBetter() ? 1 : -1)));
     }
 
     private static String options(ResultLine run) {

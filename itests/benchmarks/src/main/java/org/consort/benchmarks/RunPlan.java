@@ -43,6 +43,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
     static final int WARM_MILLIS = 5000;
 
     private static final int FAIL_WINDOW = 1 << 16;
+    private static final int ASYNC_WINDOW = 16;
     private static final int MAX_MEMBERS = 16;
     private static final int LARGEST = 1 << 20;
 
@@ -75,6 +76,23 @@ record RunPlan(Product product, Work work, int size, int members, Options option
             throw new IllegalArgumentException("jar=" + jar + ": the file does not exist");
         }
         return new RunPlan(product, work, size, members, options);
+    }
+
+    RunPlan {
+        boolean isSteady = work != Work.FAIL && work != Work.SWITCH && !work.isSilence();
+        if (isAutomatic(options) && (!isSteady || options.words().containsKey("rate"))) {
+            throw new IllegalArgumentException("warm=auto works only without faults, protocol changes and 'rate':"
+                    + " give the warm-up in milliseconds");
+        }
+    }
+
+    private static boolean isAutomatic(Options options) {
+        return options.text("warm", "").equals("auto");
+    }
+
+    /** Returns true if the warm-up lasts until the JIT compiler is quiet, and not for {@link #warmNanos}. */
+    boolean isWarmUpAutomatic() {
+        return isAutomatic(options);
     }
 
     List<String> toArguments() {
@@ -133,6 +151,9 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         if (work == Work.FAIL) {
             // Messages that are lost with the leader never leave the window, and must not block the sender.
             return FAIL_WINDOW;
+        }
+        if (work == Work.PUT_ASYNC) {
+            return ASYNC_WINDOW;
         }
         return work.isOnMap() ? 1 : product.window(size);
     }

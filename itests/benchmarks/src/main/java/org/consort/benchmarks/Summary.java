@@ -16,6 +16,9 @@ final class Summary {
 
     private static final List<String> MEASURED = List.of(
             "msgs_s",
+            "warm_s",
+            "early_msgs_s",
+            "jit_pct",
             "mb_s",
             "link_pct",
             "write_ms",

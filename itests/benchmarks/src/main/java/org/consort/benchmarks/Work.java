@@ -22,7 +22,9 @@ enum Work {
     SWITCH,
     /** Threads of every member write rows of a replicated map. */
     PUT,
-    /** The same with compare-and-set on the row's version. */
+    /** Like {@link #PUT}, but each thread keeps a window of asynchronous writes outstanding. */
+    PUT_ASYNC,
+    /** Like {@link #PUT}, but each write is a compare-and-set on the row's version. */
     CAS,
     /** Threads lock and unlock rows. */
     LOCK,
@@ -38,7 +40,7 @@ enum Work {
     }
 
     String word() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Whether members use a {@link ReplicatedMap}. */
@@ -53,7 +55,7 @@ enum Work {
 
     /** Whether members write to the map. */
     boolean writes() {
-        return this == PUT || this == CAS;
+        return this == PUT || this == PUT_ASYNC || this == CAS;
     }
 
     boolean hasOneSender() {

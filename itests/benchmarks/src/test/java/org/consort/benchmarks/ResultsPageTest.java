@@ -15,7 +15,7 @@ class ResultsPageTest {
     private Path folder;
 
     @Test
-    void medians_are_shown_with_their_range_the_best_last() throws Exception {
+    void medians_are_shown_with_their_range_and_single_runs_are_marked() throws Exception {
         Path results = Files.write(
                 folder.resolve("results"),
                 List.of(
@@ -36,12 +36,15 @@ class ResultsPageTest {
         String picture = Files.readString(folder.resolve("performance.svg"));
         assertTrue(page.contains("one machine, 2 cores, of the test."), page);
         assertTrue(
-                page.contains("| Consort, ring, in the host | 1,000 | 900 … 1,100 | 2.00 | 40.0 | 3.10 | 3 |"), page);
-        assertTrue(page.contains("| JGroups SEQUENCER | 200 | 200 … 200 | 9.00 |  |  | 1 | `window=256` |"), page);
-        assertTrue(page.contains("| 1,000 (Consort, ring, in the host) | 200 (JGroups SEQUENCER) | **5.0** |"), page);
+                page.contains("| Consort, ring, in the host | 1,000 | 900 to 1,100 in 3 runs | 2.00 | 40.0 | 3.10 |"),
+                page);
+        assertTrue(page.contains("| JGroups SEQUENCER | 200 | one run | 9.00 |  |  | `window=256` |"), page);
+        assertTrue(
+                page.contains("| 1,000 (Consort, ring, in the host) | 200 (JGroups SEQUENCER) | **5.00** | one run |"),
+                page);
         assertTrue(
                 page.contains(
-                        "| 60.0 (Consort, quorum, from the leader, in the host) | 150 (JGroups SEQUENCER) | **2.5** |"),
+                        "| 60.0 (Consort, quorum, from the leader, in the host) | 150 (JGroups SEQUENCER) | **2.50** |"),
                 page);
         assertTrue(page.contains("| Consort, ring, 5 members, in the host | 500 |"), page);
         assertTrue(page.contains("| Consort, ring, 5,000/s, in the host | 70"), page);
@@ -63,9 +66,9 @@ class ResultsPageTest {
         ResultsPage.write(results, folder);
 
         String page = Files.readString(folder.resolve("performance.md"));
-        assertTrue(page.contains("| 200 (Consort, ring) | 1,000 (etcd) | **5.0** |"), page);
-        assertTrue(page.contains("| Consort, ring, youngest, drop in | 100 | 100 … 100 | 300 | 0 | 1 |"), page);
-        assertTrue(page.contains("| 700 (not back in 1 runs) | 2 | 2 | `time=15000` |"), page);
+        assertTrue(page.contains("| 200 (Consort, ring) | 1,000 (etcd) | **5.00** |"), page);
+        assertTrue(page.contains("| Consort, ring, youngest, drop in | 100 | one run | 300 | 0 |"), page);
+        assertTrue(page.contains("| 700 (not back in 1 runs) | 2 | `time=15000` |"), page);
     }
 
     @Test
@@ -76,7 +79,7 @@ class ResultsPageTest {
     }
 
     @Test
-    void the_headline_and_the_summary_use_the_public_api_although_the_host_is_faster() throws Exception {
+    void the_summary_uses_the_public_api_although_the_host_is_faster() throws Exception {
         String all = " work=all size=1024 n=3 ";
         Path results = Files.write(
                 folder.resolve("results"),
@@ -90,14 +93,13 @@ class ResultsPageTest {
         ResultsPage.write(results, folder);
 
         String page = Files.readString(folder.resolve("performance.md"));
-        assertTrue(page.contains("orders 2.5 times as many messages as JGroups SEQUENCER2"), page);
-        assertTrue(page.contains("warmed up for 40 s, and JGroups for 30 s"), page);
-        assertTrue(page.contains("| 500 (Consort, ring) | 200 (JGroups SEQUENCER2) | **2.5** |"), page);
+
+        assertTrue(page.contains("| 500 (Consort, ring) | 200 (JGroups SEQUENCER2) | **2.50** |"), page);
         assertTrue(page.contains("| Consort, quorum | 400 |"), page);
     }
 
     @Test
-    void idle_nodes_and_early_rates_have_their_own_sections_also_where_consort_loses() throws Exception {
+    void idle_nodes_are_compared_even_where_consort_loses() throws Exception {
         Path results = Files.write(
                 folder.resolve("results"),
                 List.of(
@@ -105,14 +107,32 @@ class ResultsPageTest {
                         "peer=etcd work=idle-store cpu_pct=1.0",
                         "peer=consort work=idle groups=100 cpu_pct=20",
                         "peer=consort work=idle groups=100 warm=120000 cpu_pct=5",
-                        "peer=jgroups work=idle groups=100 cpu_pct=8",
-                        "peer=consort-api work=all size=1024 n=3 warm=12500 meas=5000 msgs_s=300"));
+                        "peer=jgroups work=idle groups=100 cpu_pct=8"));
 
         ResultsPage.write(results, folder);
 
         String page = Files.readString(folder.resolve("performance.md"));
-        assertTrue(page.contains("| 2.0 (Consort, etcd front end) | 1.0 (etcd) | **0.5** |"), page);
-        assertTrue(page.contains("| 20.0 (Consort, ring, after 5 s) | 8.0 (JGroups, after 5 s) | **0.4** |"), page);
-        assertTrue(page.contains("15 s after the start") && !page.contains("1 KiB: messages"), page);
+        assertTrue(page.contains("| 2.0 (Consort, etcd front end) | 1.0 (etcd) | **0.50** |"), page);
+        assertTrue(page.contains("| 20.0 (Consort, ring, after 5 s) | 8.0 (JGroups, after 5 s) | **0.40** |"), page);
+    }
+
+    @Test
+    void the_warm_up_and_the_early_rate_have_columns_and_a_lucky_run_does_not_displace_a_median() throws Exception {
+        String put = " work=put size=1024 n=3 warm=auto window=1 ";
+        Path results = Files.write(
+                folder.resolve("results"),
+                List.of(
+                        "peer=consort-api" + put + "msgs_s=300 warm_s=110 early_msgs_s=40",
+                        "peer=hazelcast" + put + "msgs_s=200 warm_s=70 early_msgs_s=60",
+                        "peer=consort-api" + put + "msgs_s=500 warm_s=130 early_msgs_s=60",
+                        "peer=hazelcast" + put + "msgs_s=200 warm_s=70 early_msgs_s=60",
+                        "peer=consort-api" + put + "protocol=quorum msgs_s=900 warm_s=90 early_msgs_s=60"));
+
+        ResultsPage.write(results, folder);
+
+        String page = Files.readString(folder.resolve("performance.md"));
+        assertTrue(page.contains("| | result | range | warm-up, s | after 15 s, ops/s | CPU"), page);
+        assertTrue(page.contains("| Consort, ring | 400 | 300 to 500 in 2 runs | 120.0 | 50.0 |"), page);
+        assertTrue(page.contains("| 400 (Consort, ring) | 200 (Hazelcast) | **2.00** | medians of 2 |"), page);
     }
 }

@@ -1,0 +1,59 @@
+package org.consort.benchmarks;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The processor time that the JIT compiler threads of some JVMs have used so far. It is read from Linux's
+ * {@code /proc}, because {@code CompilationMXBean} reports elapsed time, which includes the wait for a processor.
+ *
+ * @param nanosByThread the processor time of each compiler thread, by its folder in {@code /proc}
+ */
+record CompilerLoad(Map<Path, Long> nanosByThread) {
+
+    /** Linux reports processor time in hundredths of a second. */
+    private static final long TICK_NANOS = 10_000_000;
+
+    /** Reads the compiler threads of these processes. The result is empty on other systems than Linux. */
+    static CompilerLoad now(List<ProcessHandle> processes) {
+        Map<Path, Long> nanos = new HashMap<>();
+        for (ProcessHandle process : processes) {
+            try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + process.pid(), "task"))) {
+                threads.forEach(thread -> read(thread, nanos));
+            } catch (IOException endedOrNotLinux) {
+                // The process contributes no threads.
+            }
+        }
+        return new CompilerLoad(nanos);
+    }
+
+    private static void read(Path thread, Map<Path, Long> into) {
+        try {
+            String stat = Files.readString(thread.resolve("stat"));
+            if (stat.contains(" CompilerThre")) {
+                // After the thread's name, the user time and the system time are the 12th and 13th fields.
+                String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+                into.put(thread, (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * TICK_NANOS);
+            }
+        } catch (IOException threadEnded) {
+            // A thread that has ended uses no more processor time.
+        }
+    }
+
+    /** Returns true if any compiler thread was found. */
+    boolean isKnown() {
+        return !nanosByThread.isEmpty();
+    }
+
+    /** Returns the processor time that the compiler threads have used since an earlier sample. */
+    long nanosSince(CompilerLoad before) {
+        return nanosByThread.entrySet().stream()
+                .mapToLong(thread -> thread.getValue() - before.nanosByThread.getOrDefault(thread.getKey(), 0L))
+                .sum();
+    }
+}
