@@ -82,7 +82,7 @@ class ModelConditionsTest extends Scenarios {
                         "loading 2",
                         "loading 3",
                         "loading 4",
-                        "model 'history' reports 5 more of this kind: see the log"),
+                        "model 'history' reports 5 more conditions of this kind: see the log"),
                 status("a").conditions().stream().map(Condition::message).toList());
     }
 

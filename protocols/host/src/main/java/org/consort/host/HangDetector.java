@@ -55,7 +55,7 @@ final class HangDetector {
                 abandon.accept(stuck.get());
             } catch (UnsupportedOperationException e) {
                 hang = hang.map(why -> why + "; " + e.getMessage()
-                        + ". If another member runs, or the group is durable, restart this node");
+                        + ". If another member is running, or the group is durable, restart this node");
                 LOG.error("CONSORT-H121 group={} {}", group, hang.orElseThrow());
             }
         }

@@ -76,7 +76,7 @@ final class StallReport {
             return obstacle.isEmpty() ? "" : obstacle + "; waiting for " + missing();
         }
         String cause =
-                context.durable().isTermStable() ? ", or it is out of reach" : "; this node is waiting for its disk";
+                context.durable().isTermStable() ? ", or none is reachable" : "; this node is waiting for its disk";
         if (!leaderless) {
             return "";
         }

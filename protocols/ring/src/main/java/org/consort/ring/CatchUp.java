@@ -98,8 +98,8 @@ final class CatchUp {
         unansweredNanos += waitedNanos;
         if (unansweredNanos > REPORT_NANOS && !acceptor.isFrozen()) {
             context.stalled(
-                    "the ring bypasses this member. It hears the others, but does not receive the blocks that it has"
-                            + " missed; the network may drop large packets (check the MTU)");
+                    "the ring bypasses this member. It is in contact with the others, but does not receive the blocks"
+                            + " that it has missed; the network may drop large packets (check the MTU)");
         }
     }
 

@@ -273,7 +273,7 @@ final class MemberStatus {
             Pair pair = entry.getKey();
             if (entry.getValue().isDue(nowNanos) && pair.isOf(view)) {
                 pairs.add(
-                        pair.reporter().name() + " cannot hear " + pair.target().name());
+                        pair.reporter().name() + " gets no response from " + pair.target().name());
             }
         }
         return String.join(", ", pairs);

@@ -39,7 +39,8 @@ final class StrandedMember {
         }
         if (nowNanos - sinceNanos > TIMEOUT_NANOS) {
             context.stalled("view " + ring.view().number()
-                    + " has ended, but this member lacks blocks that it delivered; waiting for a member that has them");
+                    + " has ended, but this member lacks blocks that were delivered in that view; waiting for a member"
+                    + " that has them");
         }
         return false;
     }

@@ -515,7 +515,7 @@ final class ViewChangeCoordinator {
                 + (broken.isEmpty() ? "" : "; " + broken)
                 + (dead.isEmpty()
                         ? ""
-                        : "; " + dead + " have crashed, and may have continued without the others before");
+                        : "; " + dead + " have crashed, and may have formed another view before crashing");
         context.stalled(why);
     }
 

@@ -106,7 +106,7 @@ class BypassTest {
         run(sim, 3_000);
 
         assertEquals(3, sim.view("c").orElseThrow().size());
-        assertTrue(sim.stalled("c").contains("may have continued without the others"), sim.stalled("c"));
+        assertTrue(sim.stalled("c").contains("may have formed another view"), sim.stalled("c"));
         passes(sim);
     }
 

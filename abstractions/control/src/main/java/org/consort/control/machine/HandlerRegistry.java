@@ -308,7 +308,7 @@ final class HandlerRegistry {
                     new Condition(
                             Condition.Kind.MODEL_DEGRADED,
                             "change type '" + type + "' could not write a checkpoint, because " + why
-                                    + ". Without one, its changes will be refused: fix the handler"));
+                                    + ". Without a checkpoint, its changes will be refused: fix the handler"));
         }
     }
 

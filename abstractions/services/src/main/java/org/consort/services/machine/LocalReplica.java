@@ -502,7 +502,7 @@ final class LocalReplica {
     private String whyDiffers(Throwable mismatch, boolean isReplay) {
         return isReplay
                 ? "the replay of the calls since the last checkpoint differs: " + mismatch.getMessage()
-                        + ". Start the release that executed these calls, and then update it. To give up their results"
+                        + ". Start the release that executed these calls, and then update it. To discard their results"
                         + " instead, " + ServiceConditions.howToAccept(name)
                 : "the replica was ejected, because " + mismatch.getMessage()
                         + ". Check that the object is deterministic, and that all replicas apply the same rules";

@@ -11,7 +11,7 @@ final class ResultMismatchException extends RuntimeException {
     /** @param result the object's own result, if it is still known */
     ResultMismatchException(ServiceOperation call, Optional<ByteBuffer> result) {
         super("the call of " + MethodName.of(call.asCall().request()) + " at log index " + call.index()
-                + " has another result here than its caller got"
+                + " has a result on this node that differs from the result that its caller got"
                 + result.map(ResultCodec::failure)
                         .filter(failure -> !failure.isEmpty())
                         .map(failure -> " (here: " + failure + ")")

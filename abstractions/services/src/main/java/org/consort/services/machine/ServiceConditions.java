@@ -86,7 +86,7 @@ final class ServiceConditions {
                             + Limits.shorten(names.toString())
                             + " than an object of the same release that executes, or has executed, the same calls. If"
                             + " these fields change the effect of a call, acknowledged results may no longer be true:"
-                            + " check the state, and name the release after the values. If they don't, make them"
+                            + " check the state, and include the values in the release name. If they don't, make them"
                             + " transient",
                     Optional.empty());
         }

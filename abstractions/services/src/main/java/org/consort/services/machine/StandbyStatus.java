@@ -41,8 +41,8 @@ record StandbyStatus(State state, String message) {
             return new StandbyStatus(
                     State.BLOCKED,
                     "release '" + releases.original() + "' has stopped without a checkpoint, and the replay of its last"
-                            + " calls by " + own + " could give another state. Start the release that executed these"
-                            + " calls on any node, and then update it. If both releases apply the same rules, "
+                            + " calls by " + own + " could produce a different state. Start the release that executed"
+                            + " these calls on any node, and then update it. If both releases apply the same rules, "
                             + ServiceConditions.howToAccept(service.name())
                             + hint(replica.release(), releases.original()));
         } else if (releases.isNext(replica)) {
@@ -75,8 +75,8 @@ record StandbyStatus(State state, String message) {
 
     private static String hint(String release, String other) {
         return !release.equals(other) && ReleaseFingerprint.haveSameCode(release, other)
-                ? ". The releases have the same code, and differ only in a final field. If that field is not a rule,"
-                        + " but a port or a start time for example, make it transient or name the release"
+                ? ". The releases have the same code, and differ only in a final field. If that field does not"
+                        + " affect calls, like a port or a start time, make it transient or name the release"
                 : "";
     }
 }

@@ -173,7 +173,7 @@ final class ServicePublisher {
 
         private void reportBlocked(Thread thread) {
             String message = calledMethod(thread) + " blocks an event of the service " + type
-                    + ", so other components may be waiting for that event. Move its waiting to a thread of its own";
+                    + ", so other components may be waiting for that event. Move the blocking code to another thread";
             LOG.warn("CONSORT-H722 {}", message);
             blocked.put(this, message);
             whenBlockedChanges.run();

@@ -68,9 +68,10 @@ enum Probe {
                 if (status.has(Group.Condition.Kind.DISK_FAILING)) {
                     faults.add("the disk of group '" + group.name() + "' is failing");
                 } else if (status.has(Group.Condition.Kind.OTHER_GROUP)) {
-                    faults.add("group '" + group.name() + "' has met another group with its name");
+                    faults.add("group '" + group.name() + "' has found another group with the same name");
                 } else if (status.state() == Group.State.ACTIVE && status.has(Group.Condition.Kind.VOTER_MISSING)) {
-                    faults.add("group '" + group.name() + "' is missing a voter; further failures that it can bear: "
+                    faults.add("group '" + group.name()
+                            + "' is missing a voter; further failures that it can tolerate: "
                             + status.failureTolerance());
                 } else if (status.isReady() && !status.isHealthy()) {
                     faults.add("group '" + group.name() + "' is ACTIVE with a warning");

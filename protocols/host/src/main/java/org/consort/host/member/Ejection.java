@@ -129,7 +129,7 @@ final class Ejection {
     }
 
     private void remainAsLastMember() {
-        String explained = context.ejection() + "; but it stays, since no other member has the group's state";
+        String explained = context.ejection() + "; but this node stays, since no other member has the group's state";
         if (!distrusted.isRaised()) {
             LOG.error("CONSORT-H203 group={} member={} {}", context.name(), context.self(), explained);
             distrusted.set(explained);

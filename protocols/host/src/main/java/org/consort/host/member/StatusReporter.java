@@ -108,12 +108,12 @@ final class StatusReporter implements MembershipListener {
         missing.forEach(voter -> names.add(voter.name()));
         String warning = names.isEmpty()
                 ? ""
-                : "missing voters: " + String.join(", ", names) + ". Further failures that the group can bear: "
+                : "missing voters: " + String.join(", ", names) + ". Further failures that the group can tolerate: "
                         + state.view().failureTolerance(voters.ids(), missing) + ". " + voterAdvice(names);
         if (names.contains(context.self().name())) {
             notVoting.set(warning);
         } else {
-            notVoting.set(awaitsVote(voters) ? "this node does not vote before its log is on disk" : "");
+            notVoting.set(awaitsVote(voters) ? "this node can't vote until its log is on disk" : "");
         }
         voterMissing.set(warning);
     }
@@ -136,16 +136,16 @@ final class StatusReporter implements MembershipListener {
                 missing.stream().filter(name -> view.member(name).isPresent()).toList();
         for (VoterId voter : voters.ids()) {
             if (present.contains(voter.name()) && voter.memberOf(view).isEmpty()) {
-                return voter.name() + " runs with another disk. If the old one is lost, run 'consort voters replace "
+                return voter.name() + " runs with another disk. If its old disk is lost, run 'consort voters replace "
                         + voter.name() + "', or in an application use GroupAdmin.changeVoters or the Actuator endpoint";
             }
         }
         if (present.size() == missing.size()) {
             return "The log of " + String.join(", ", present)
-                    + " is not on disk yet. Wait before you stop another node, and check that disk if this lasts";
+                    + " is not on disk yet. Wait before you stop another node, and check the disk if this persists";
         }
         return voters.stage() == VoterSet.Stage.GROWING && Timelines.forces(view.timeline()) > 0
-                ? "Start the missing nodes, but move any logs from before the force away"
+                ? "Start the missing nodes, but first move away logs that were written before the group was forced"
                 : "Start the missing nodes, or replace them with 'consort voters'";
     }
 
@@ -199,7 +199,7 @@ final class StatusReporter implements MembershipListener {
             blocked = stalled + (trouble.isEmpty() ? advice.get() : ". " + trouble);
         } else if (!stopped.isEmpty()) {
             boolean isBootstrapping = state.voters().stage() == VoterSet.Stage.BOOTSTRAPPING;
-            String cause = isBootstrapping ? "writes wait until all of static.members have a vote" : stopped;
+            String cause = isBootstrapping ? "writes wait until all nodes in static.members have a vote" : stopped;
             // The cause may end with the advice to force the group.
             blocked = trouble.isEmpty()
                     ? (voterMissing.isRaised() ? voterMissing.message() + "; " : "") + cause

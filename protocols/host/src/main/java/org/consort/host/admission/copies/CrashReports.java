@@ -334,7 +334,8 @@ public final class CrashReports implements MembershipListener {
                 : "Connections to " + names
                         + " are refused, but no crash report has arrived. Keep this node running. Check the firewall, or start "
                         + names
-                        + " again with the same data directory. If no crash reporter could run there, CONSORT-H411 in that log says what to configure. ";
+                        + " again with the same data directory. If a node could not run its crash reporter,"
+                        + " CONSORT-H411 in that node's log says what to configure. ";
     }
 
     // ---- while this node is a member, or about to become one

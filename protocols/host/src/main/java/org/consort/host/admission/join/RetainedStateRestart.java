@@ -73,13 +73,14 @@ final class RetainedStateRestart {
                 && hasProtocolFailed()
                 && (wasRefused || replacement().isEmpty())) {
             context.explain(
-                    "no node is in the group, and this one has its newest state. Continue with this protocol or another one: consort shell \"stack set "
+                    "no node is in the group, and this node has the group's newest state. Continue with this protocol"
+                            + " or another one: consort shell \"stack set "
                             + context.name() + " PROTOCOL --force\"");
             search.pause(context.now());
             return;
         } else if (context.modules().isAway(retained.protocol())
                 && replacement().isEmpty()) {
-            String why = "no node is in the group, and this one has its newest state, but lacks protocol '"
+            String why = "no node is in the group, and this node has the newest state, but lacks protocol '"
                     + retained.protocol() + "'. Install its bundle, or continue with another protocol: consort shell"
                     + " \"stack set " + context.name() + " PROTOCOL --force\"";
             context.explain(why);
@@ -202,7 +203,8 @@ final class RetainedStateRestart {
     String adviceToForce() {
         return ". " + ForceAdvice.BRING_BACK + ". This node has retained the group's state up to entry "
                 + retained.index()
-                + ". Only if nobody has newer state, continue with it: consort shell \"stack set " + context.name()
+                + ". Only if no node has newer state, continue with the retained state: consort shell \"stack set "
+                + context.name()
                 + " " + (hasProtocolFailed() ? "PROTOCOL" : state.namedStack().protocol()) + " --force\"";
     }
 

@@ -480,7 +480,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         } else if (!isReady) {
             // Reported again when it has halved, not at every tick.
             long least = Long.highestOneBit(from.lagBytes()) >> 10;
-            context.explain("catching up with the group: at least " + least + " KiB of the log behind");
+            context.explain("catching up with the group: at least " + least + " KiB of the log remain");
         } else if (joiner.prepareAdmission()) {
             hasSentReady = true;
 

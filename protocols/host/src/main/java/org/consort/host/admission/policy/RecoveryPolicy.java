@@ -179,7 +179,8 @@ public final class RecoveryPolicy {
                     Action.JOIN,
                     winner,
                     winner + " has retained the group's state, and continues with it once all nodes that may have"
-                            + " newer state have answered. Start them. Only if they never return, force the group there");
+                            + " newer state have answered. Start those nodes. Only if they never return,"
+                            + " force the group at the node that has retained the state");
         } else if (!unheard.nodes().isEmpty()) {
             String names = String.join(", ", new TreeSet<>(unheard.nodes()));
             return new Decision(

@@ -17,7 +17,7 @@ public record Unheard(Set<String> nodes, Set<Doubt> doubts) {
     public enum Doubt {
         LAST_VIEW_LOST(
                 true,
-                "this node can't read its last view of the group (CONSORT-H410), so it does not know who"
+                "this node can't read its last view of the group (CONSORT-H410), so it does not know which nodes"
                         + " may have the group's state: it waits for members, and does not bootstrap a group"),
         TOO_FEW_NODES(
                 true,
@@ -26,7 +26,7 @@ public record Unheard(Set<String> nodes, Set<Doubt> doubts) {
         SILENT_SEED(
                 false,
                 "this node bootstraps the group once every other seed has answered that the group isn't"
-                        + " there. A silent seed may have the group's state: bring it back"),
+                        + " there. A silent seed may have the group's state: start it, or repair the network"),
         UNKNOWN_MEMBERS(false, "this node bootstraps the group unless a member contacts it within bootstrap.delay.ms");
 
         /** If false, it matters only to a bootstrap node: a node with state knows by name who may have newer state. */

@@ -27,13 +27,13 @@ public record ForceAdvice(String group, ProtocolStack stack) {
                 ? ""
                 : " and " + String.join(", ", unheard) + ", which may also have the group's state,";
         String condition = forgetful.isEmpty()
-                ? "Only if the missing nodes" + further + " never return, and do not continue without this one either"
+                ? "Only if the missing nodes" + further + " never return, and are not serving without this node"
                 : String.join(", ", forgetful)
-                        + " returned without files (see consort.data), and can't report who else may have the"
-                        + " group's state. Only if nobody has";
+                        + " returned without files (see consort.data), and can't report which other nodes may have the"
+                        + " group's state. Only if no other node has that state";
         return BRING_BACK + ". " + condition + ", force the group with: " + command()
                 + ", or in an application with GroupAdmin.changeStack or the Actuator endpoint. The group then continues with the state of the reachable"
-                + " nodes, and anything that only the others have is lost";
+                + " nodes, and any data that only the missing nodes have is lost";
     }
 
     /** The command that restarts the group's current protocol. */

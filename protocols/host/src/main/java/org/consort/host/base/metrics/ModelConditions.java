@@ -142,7 +142,8 @@ public final class ModelConditions {
             int others = byKey.size() - SHOWN_PER_KIND;
             if (others > 0) {
                 next.add(new Condition(
-                        kind, "model '" + model + "' reports " + others + " more of this kind: see the log"));
+                        kind,
+                        "model '" + model + "' reports " + others + " more conditions of this kind: see the log"));
             }
         });
         boolean hasChanged = !next.equals(shown);

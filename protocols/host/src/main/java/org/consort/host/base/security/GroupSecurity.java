@@ -273,7 +273,7 @@ public final class GroupSecurity {
         }
         String error = fileError;
         if (!error.isEmpty()) {
-            return "this node keeps its previous secrets, and could not restart, because " + error;
+            return "this node keeps its previous secrets, and would fail to start after a restart, because " + error;
         }
         List<String> denying = channels.stream()
                 .flatMap(SecureChannel::denyingPeers)
@@ -283,8 +283,8 @@ public final class GroupSecurity {
         return denying.isEmpty()
                 ? ""
                 : "this node's first secret, '" + policy.keyring().names().get(0) + "', is denied by "
-                        + String.join(", ", denying) + ". The present links work, but can't be reopened: add the secret"
-                        + " to the file of every node";
+                        + String.join(", ", denying) + ". The open links work, but can't be reopened: add the secret"
+                        + " to the secrets file of every node";
     }
 
     /** See {@link org.consort.GroupSpi#sign}. */

@@ -221,7 +221,7 @@ public final class GroupRecovery implements MembershipListener {
             context.finish(
                     End.FAILED,
                     "the group can't be recovered from this node's log: " + missing.get()
-                            + ". Install what wrote the log");
+                            + ". Install the modules and versions that wrote the log");
             return;
         }
         context.enter(Phase.RECOVERING);
@@ -345,8 +345,9 @@ public final class GroupRecovery implements MembershipListener {
         } else if (state.stack().isInMemory()) {
             // See docs/internals/adr/0055-leaving-durable-storage.md.
             parked = "this node's log ends with the change to the stack '" + state.namedStack()
-                    + "', which keeps no log, so it waits for a running member. Start all nodes. If none of them is a"
-                    + " member then, continue with the state at that change, without the later entries: "
+                    + "', which keeps no log, so the node waits for a running member. Start all nodes. If none of them"
+                    + " becomes a member, this command continues with the state from the time of that change,"
+                    + " and loses the later entries: "
                     + new ForceAdvice(context.name(), before).command();
         } else if (state.isOnGroupTransport()) {
             beginLog(List.of());
@@ -364,7 +365,7 @@ public final class GroupRecovery implements MembershipListener {
                         + state.namedStack().protocol()
                         + "' to be installed, or for a running member with another protocol"
                 : "this node keeps the group's log, and waits for a running member. "
-                        + (isLogUnread ? "Don't restart it, because the protocol can't read the log. " : "")
+                        + (isLogUnread ? "Don't restart this node, because the protocol can't read the log. " : "")
                         + "If there is no member, install a corrected bundle, or continue with another durable protocol, for example: consort shell \"stack set "
                         + context.name() + " quorum storage=durable --force\"";
         stopProtocol();
@@ -391,7 +392,7 @@ public final class GroupRecovery implements MembershipListener {
         }
         readOverdue.set(
                 nowNanos > readDueNanos
-                        ? "this node waits for earlier writes to "
+                        ? "this node waits for the completion of earlier writes to "
                                 + storage.disk().where()
                         : "");
         if (readOverdue.isRaised()) {

@@ -125,7 +125,8 @@ final class LogReader {
     void refuseAbandoned() {
         context.finish(
                 End.FAILED,
-                "the group was forced to continue at another node, with a new group ID. When that node accepts writes, stop all others, and move "
+                "the group was forced to continue at another node, with a new group ID. When that node accepts"
+                        + " writes, stop all other nodes, and move "
                         + storage.disk().where() + " away");
     }
 }

@@ -190,7 +190,7 @@ final class OverwriteWarning {
         return "the group has overwritten entries of this node's log. They may have been acknowledged, if the disk of"
                 + " another voter has lost data. They are saved in "
                 + storage.disk().where() + ", as " + files
-                + ". Write again what you need, and then delete these files; see 'Damaged disks' in"
+                + ". Repeat the writes that you still need, and then delete these files; see 'Damaged disks' in"
                 + " docs/operations/voters.md";
     }
 }

@@ -47,11 +47,13 @@ import org.slf4j.LoggerFactory;
 public final class Replicas {
     private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
     private static final String RUNBOOK =
-            ". Both keep their data. Stop all nodes of the wrong side, and move their logs away; see 'Two nodes refuse each other' in docs/operations/durable-groups.md";
+            ". Both nodes keep their data. Decide which side to keep. Stop all nodes of the other side, and move their"
+                    + " logs away; see 'Two nodes refuse each other' in docs/operations/durable-groups.md";
 
-    private static final String UNWRITTEN = ". One of them is not on disk yet, so don't move any log away now";
+    private static final String UNWRITTEN = ". One of the two logs is not on disk yet, so don't move any log away now";
     private static final String OTHER_ID =
-            "the logs of %s and %s have different group IDs, %x and %x: that of %s was bootstrapped, restored or forced later";
+            "the logs of %s and %s have different group IDs, %x and %x: the group of %s was bootstrapped, restored or"
+                    + " forced later";
     private static final String OTHER_HISTORY =
             "the log of %s has committed entries that are not in the history of %s: a disk was copied, has lost data, or is too old to compare";
     private static final String NAMESAKE = "two nodes are running as %s, one of them at %s: a disk was copied";

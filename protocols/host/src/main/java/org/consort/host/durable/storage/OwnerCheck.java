@@ -59,7 +59,7 @@ final class OwnerCheck {
             return "";
         } catch (IOException e) {
             return "the file 'owner' in " + disk.where() + " was deleted, and can't be written again: " + e.getMessage()
-                    + ". Don't restart this node until it is back";
+                    + ". Don't restart this node until the file has been written";
         }
     }
 }

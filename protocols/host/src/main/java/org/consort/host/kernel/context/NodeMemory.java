@@ -37,7 +37,7 @@ public final class NodeMemory {
     private static final long PRECISION_BYTES = 64 << 10;
 
     private static final String FULL = "the store is at least 90 %% full, and the heap of %s limits it."
-            + " Delete data, or raise -Xmx there and on all nodes of that size";
+            + " Delete data, or raise -Xmx on that node and on all nodes with the same heap size";
 
     private static final String TOO_SMALL =
             "the joiner's heap is too small for the group's state: raise -Xmx to what the members have, and start the node again";

@@ -343,7 +343,7 @@ public final class Membership {
     public void endUnlessAlone(String why) {
         if (context.isServing() && peers.members().stream().allMatch(Peer::hasCrashed)) {
             context.status()
-                    .state(Group.State.BLOCKED, why + "; it stays, since no other member has the group's state");
+                    .state(Group.State.BLOCKED, why + "; this node stays, as no other member has the group's state");
             return;
         }
         context.finish(End.MUST_REJOIN, why);

@@ -142,7 +142,7 @@ public final class OrderingWatchdog {
                 : names.stream()
                                 .collect(Collectors.joining(
                                         ", ", "nothing has been ordered since the stack changed: ", ""))
-                        + " can't end the previous epoch; look there for the reason";
+                        + " can't end the previous epoch; see the status and the log there for the reason";
     }
 
     /**
