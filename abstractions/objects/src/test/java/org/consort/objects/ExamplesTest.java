@@ -61,6 +61,23 @@ class ExamplesTest {
     }
 
     @Test
+    void lock_with_a_fencing_token_and_a_counter() {
+        DistributedLock lock = DistributedLock.of(group, "invoices");
+        lock.lock();
+        try {
+            long number = DistributedCounter.of(group, "invoice-numbers").incrementAndGet();
+            storeInvoice(number, lock.fencingToken());
+        } finally {
+            lock.unlock();
+        }
+        assertTrue(output.remove().matches("invoice 1 with token [1-9]\\d*"));
+    }
+
+    private void storeInvoice(long number, long fencingToken) {
+        output.add("invoice " + number + " with token " + fencingToken);
+    }
+
+    @Test
     void leader_election() throws InterruptedException {
         LeaderElection.of(group, "scheduler").run(grant -> scheduleJobs());
         assertEquals("scheduling", Caller.next(output));

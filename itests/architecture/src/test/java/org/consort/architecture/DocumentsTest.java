@@ -147,6 +147,7 @@ class DocumentsTest {
                 "docs/guide/testing-applications.md",
                 "docs/guide/messages.md",
                 "docs/guide/from-jgroups.md",
+                "docs/guide/from-hazelcast.md",
                 "docs/guide/control.md",
                 "docs/guide/database.md",
                 "docs/guide/equilibrium.md",
