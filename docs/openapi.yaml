@@ -225,7 +225,7 @@ paths:
         - name: level
           in: query
           description: The delivery level. An id requires atomic.
-          schema: { enum: [atomic, reliable, broadcast], default: atomic }
+          schema: { enum: [atomic, reliable, best-effort], default: atomic }
       requestBody:
         required: true
         content:

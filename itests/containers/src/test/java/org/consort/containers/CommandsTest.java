@@ -47,6 +47,7 @@ class CommandsTest {
         1 change make unhandled -> no handler for change type
         0 submit hello --id m@ -> acked
         0 submit test hello --level reliable -> acked
+        0 submit test hello --level best-effort -> acked
         1 submit hello --level atmoic -> must be atomic or reliable
         0 voters list -> a voter leader
         1 voters add nobody -> nothing was changed.*nobody

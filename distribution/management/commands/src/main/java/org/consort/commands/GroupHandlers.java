@@ -59,7 +59,7 @@ final class GroupHandlers {
                 new Command("group settings [GROUP]", "Show this node's configuration of the group", "GET ~/settings")
                         .prints("settings:"),
                 new Command(
-                                "submit [GROUP] TEXT [--id ID] [--level broadcast|reliable|atomic]",
+                                "submit [GROUP] TEXT [--id ID] [--level best-effort|reliable|atomic]",
                                 "Submit a message",
                                 "POST ~/messages?id={--id}&level={--level}")
                         .sends("TEXT")
@@ -183,8 +183,9 @@ final class GroupHandlers {
         Optional<String> id = request.query().text("id").map(GroupHandlers::checked);
         ByteBuffer message = ByteBuffer.wrap(request.bytes());
         Group group = request.group();
-        Delivery level = Delivery.valueOf(request.choice("level", List.of("atomic", "reliable", "broadcast"))
-                .toUpperCase(Locale.ROOT));
+        Delivery level = Delivery.valueOf(request.choice("level", List.of("atomic", "reliable", "best-effort"))
+                .toUpperCase(Locale.ROOT)
+                .replace('-', '_'));
         if (id.isPresent() && level != Delivery.ATOMIC) {
             throw Query.wrong("id", "requires the level atomic");
         }
