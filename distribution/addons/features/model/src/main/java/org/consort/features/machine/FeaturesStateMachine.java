@@ -140,13 +140,7 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
         submitter.transfer(state);
         driver.drive(state);
         whyNotReady = driver.whyNotReady(state);
-        if (whyNotReady.isPresent() && registry.runtime().isPresent()) {
-            report(
-                    driver.hasFailed(state) ? Condition.Kind.MODEL_FAILED : Condition.Kind.MODEL_STARTING,
-                    whyNotReady.get());
-        } else {
-            context().clear(RUNTIME_KEY);
-        }
+        reportReadiness();
         boolean hasFeatures = !state.installed().features().isEmpty();
         if (!ticking && (hasFeatures || state.rollout().isPresent() || driver.needsTicks())) {
             ticking = true;
@@ -177,13 +171,32 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
         }
     }
 
+    private void reportReadiness() {
+        if (registry.runtime().isPresent() && whyNotReady.isPresent()) {
+            report(
+                    driver.hasFailed(state) ? Condition.Kind.MODEL_FAILED : Condition.Kind.MODEL_STARTING,
+                    whyNotReady.get());
+        } else if (registry.runtime().isEmpty() && registry.hasHadRuntime() && hasOwnFeatures()) {
+            report(
+                    Condition.Kind.MODEL_STARTING,
+                    "the group's features do not run on this node, because its deployer has stopped:"
+                            + " start the bundle consort-deployer");
+        } else {
+            context().clear(RUNTIME_KEY);
+        }
+    }
+
+    private boolean hasOwnFeatures() {
+        return !state.installed().runBy(state.member(self()).orElseThrow()).isEmpty();
+    }
+
     private void report(Condition.Kind kind, String why) {
         context().raise(RUNTIME_KEY, new Condition(kind, why));
     }
 
     /**
-     * Reacts to a runtime that was attached or detached. A new runtime makes the node not ready before this method
-     * returns, even if the group's thread is busy. May be called on any thread.
+     * Reacts to a runtime that was attached or detached. A new runtime is reported as starting on the calling thread,
+     * because the group's thread may be busy. May be called on any thread.
      */
     void wake() {
         if (registry.runtime().isPresent()) {

@@ -22,6 +22,7 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
     private final long limitBytes;
     private final boolean allowsUnprotected;
     private final AtomicReference<@Nullable FeatureRuntime> runtime = new AtomicReference<>();
+    private volatile boolean hasHadRuntime;
 
     LocalRegistry(Group group, long limitBytes, boolean allowsUnprotected) {
         super(new ModelCounters());
@@ -48,10 +49,16 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
         return Optional.ofNullable(runtime.get());
     }
 
+    /** Returns true if a runtime is attached, or was attached earlier. Other nodes never run features. */
+    boolean hasHadRuntime() {
+        return hasHadRuntime;
+    }
+
     Registration attach(FeatureRuntime attached) {
         if (!runtime.compareAndSet(null, attached)) {
             throw new IllegalStateException("group '" + group.name() + "' already has a feature runtime at this node");
         }
+        hasHadRuntime = true;
         serving().ifPresent(FeaturesStateMachine::wake);
         return () -> {
             if (runtime.compareAndSet(attached, null)) {

@@ -257,14 +257,14 @@ class DeploymentTest {
     }
 
     @Test
-    void a_joiner_reports_model_starting_from_the_attachment_of_its_runtime_until_its_features_run() {
+    void node_reports_model_starting_while_its_features_start_and_after_its_deployer_has_stopped() {
         installOne();
         Node joiner = cluster.join();
         cluster.settle();
         assertEquals(Map.of(), joiner.conditions(), "a node without a runtime has no features to wait for");
 
         joiner.holds = true;
-        joiner.attach();
+        Registration runtime = joiner.attach();
         assertTrue(joiner.conditions().toString().contains("MODEL_STARTING"), joiner.conditions()::toString);
         cluster.tick(3);
         assertTrue(joiner.conditions().toString().contains("MODEL_STARTING"), joiner.conditions()::toString);
@@ -272,6 +272,10 @@ class DeploymentTest {
         joiner.release();
         cluster.settle();
         assertEquals(Map.of(), joiner.conditions());
+
+        runtime.close();
+        cluster.settle();
+        assertTrue(joiner.conditions().toString().contains("its deployer has stopped"), joiner.conditions()::toString);
     }
 
     @Test
