@@ -272,8 +272,8 @@ final class MemberStatus {
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
             Pair pair = entry.getKey();
             if (entry.getValue().isDue(nowNanos) && pair.isOf(view)) {
-                pairs.add(
-                        pair.reporter().name() + " gets no response from " + pair.target().name());
+                pairs.add(pair.reporter().name() + " gets no response from "
+                        + pair.target().name());
             }
         }
         return String.join(", ", pairs);

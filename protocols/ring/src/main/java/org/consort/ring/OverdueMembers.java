@@ -79,7 +79,7 @@ final class OverdueMembers {
         bypassingNanos += monitor.periodNanos();
         // A suspected member does not count for the quorum, so a complaint would block the group permanently.
         boolean canExclude = !policy.needsBypassed();
-        // Only a member's predecessor in the view always hears from that member, by the handshake. In an idle group,
+        // Only a member's predecessor in the view exchanges a handshake with that member. In an idle group,
         // the other members can't tell a member that never entered from a member that has fallen silent since.
         int successor = (ring.self() + 1) % ring.size();
         for (int rank = 0; rank < ring.size(); rank++) {
