@@ -187,7 +187,7 @@ class AttackTest extends AttackContract {
                 socket.getOutputStream().write(noise);
                 assertTrue(closed(socket));
             } catch (IOException reset) {
-                assertTrue(true, "closed before all was sent");
+                // The transport closed the link before all the noise was sent, which is the expected result too.
             }
         }
         await.until("all links are gone", () -> counter("links.in") == 1);

@@ -64,7 +64,8 @@ class HostileEntriesTest {
             node.entry(ByteBuffer.wrap(bent));
         }
         assertTrue(cluster.at(0).regions().get("r").allocatedBytes() <= 2 * RegionBytes.CHUNK_BYTES);
-        assertArrayEquals(node.save(), node.save());
+        Cluster.Node joiner = cluster.join();
+        assertArrayEquals(node.save(), joiner.save(), "a joiner can restore the resulting state");
     }
 
     private void refused(String counter, ByteBuffer entry) {

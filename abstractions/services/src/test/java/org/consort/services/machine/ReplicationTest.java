@@ -34,8 +34,7 @@ class ReplicationTest {
     }
 
     private void replicate(Cluster cluster, int at, String algorithm) {
-        PlainNotesService object =
-                objects.size() % 2 == 0 ? new PlainNotesService.Growing() : new PlainNotesService.Growing();
+        PlainNotesService object = new PlainNotesService.Growing();
         objects.add(object);
         cluster.at(at).replicate(NotesService.class, "ledger", object).using(algorithm);
         cluster.settle();
