@@ -96,7 +96,7 @@ final class ShellSocket {
             }
         } catch (IOException e) {
             if (server.isOpen()) {
-                LOG.error("the shell's socket {} failed; restart the bundle org.consort.shell", path, e);
+                LOG.error("the shell's socket {} failed; restart the bundle consort-shell", path, e);
             }
         }
     }
