@@ -82,6 +82,7 @@ final class ResultsPage {
               there without fsync.
             - **Hazelcast** keeps each entry on two of the three members, and does not order writes to different keys. Its locks are those of `IMap`,
               which have no fencing tokens. Consort keeps everything on all members.
+            - **Asynchronous writes** ran with two threads in the JVM's common pool. With the default on two cores, which is one thread, Hazelcast reached only a tenth of this rate.
             - **Versions.** `itests/benchmarks/pom.xml` lists the releases of the other Java products. etcd is version 3.4, from Debian 12.
             - **Batches.** The machine's speed varies by up to a factor of two between batches, so compare only results within one table.
             - **Idle nodes** ran with the JVM's defaults. Their figures include Consort's crash reporter, a second JVM. Resident

@@ -179,6 +179,8 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         List<String> flags = new ArrayList<>(
                 Arrays.asList(options.text("jvm", "-Xms1g,-Xmx1g,-XX:+UseG1GC").split(",")));
         flags.add("-XX:+AlwaysPreTouch");
+        // CompilerLoad would miss the processor time of a compiler thread that ends.
+        flags.add("-XX:-UseDynamicNumberOfCompilerThreads");
         flags.addAll(product.jvmFlags());
         return flags;
     }
