@@ -108,9 +108,12 @@
     <jvm.flags/>
     <!-- A test that takes longer is considered hung. JUnit prints all threads, and interrupts it. -->
     <test.timeout>5m</test.timeout>
-    <!-- Generics are checked for null too where the compiler keeps their annotations: see the profile below. -->
+    <!-- Nullness of generics is checked only on JDKs whose compiler keeps the annotations: see the profile below. -->
     <nullaway.jspecify>false</nullaway.jspecify>
-    <!-- Error Prone's own errors, and those of its warnings that have found real bugs in code like this. -->
+    <!--
+      Enables Error Prone's default errors, and as errors those of its warnings that have found real bugs in similar
+      code.
+    -->
     <error-prone.checks>-XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -Xep:BadImport:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:EqualsGetClass:ERROR -Xep:EqualsUnsafeCast:ERROR -Xep:Finally:ERROR -Xep:IntLongMath:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:MixedMutabilityReturnType:ERROR -Xep:NarrowCalculation:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ObjectToString:ERROR -Xep:ReferenceEquality:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR -Xep:WaitNotInLoop:ERROR</error-prone.checks>
 
     <!-- The build folder of any module, relative to that module. -->
@@ -125,11 +128,16 @@
     <consort.scale>0.02</consort.scale>
     <spotless.check.skip>true</spotless.check.skip>
     <consort.fresh>false</consort.fresh>
-    <!-- The number of test JVMs in the few modules that all others wait for. -->
+    <!-- The number of test JVMs in the few modules that are on the critical path of the build. -->
     <critical.forks>2</critical.forks>
-    <!-- Most modules' tests end before the optimizing compiler has paid for itself. -->
+    <!--
+      Disables the optimizing JIT compiler, because most modules' tests end before the optimization would pay off.
+    -->
     <test.tuning>-XX:TieredStopAtLevel=1 -XX:+UseParallelGC</test.tuning>
-    <!-- Only Linux knows the option for huge pages. On two cores, CompletableFuture would not use the common pool at all. -->
+    <!--
+      Unrecognized options are ignored, because the option for huge pages exists only on Linux. The parallelism is set
+      because CompletableFuture would not use the common pool at all on two cores.
+    -->
     <test.flags>${jvm.flags} ${test.tuning} -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Djava.util.concurrent.ForkJoinPool.common.parallelism=8</test.flags>
   </properties>
 
@@ -625,7 +633,10 @@
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <!-- Evaluated late, because JaCoCo sets argLine during the build. A module with its own flags begins with the same two. -->
+            <!--
+              @{argLine} is evaluated late, because JaCoCo sets it during the build. A module with its own flags must
+              begin with the same two properties.
+            -->
             <argLine>@{argLine} ${test.flags}</argLine>
             <systemPropertyVariables>
               <consort.scale>${consort.scale}</consort.scale>
@@ -721,7 +732,10 @@ Consort-Holds: node
         <version>3.14.1</version>
         <configuration>
           <showWarnings>true</showWarnings>
-          <!-- Each warning is either an error or disabled, because other warnings get ignored. -->
+          <!--
+            Each compiler warning is either an error or disabled, because people ignore warnings that do not fail the
+            build.
+          -->
           <compilerArgs>
             <arg>-Xlint:cast,dep-ann,deprecation,divzero,empty,fallthrough,finally,overloads,rawtypes,removal,static,unchecked,varargs</arg>
             <arg>-Werror</arg>
@@ -790,7 +804,10 @@ Consort-Holds: node
             <artifactId>maven-clean-plugin</artifactId>
             <executions>
               <execution>
-                <!-- The compiler would keep the classes of a default build, which Error Prone has not seen. -->
+                <!--
+                  Deletes the classes of a default build. The compiler would otherwise keep them, and Error Prone would
+                  not check them.
+                -->
                 <id>unchecked-classes</id>
                 <phase>initialize</phase>
                 <goals>
@@ -855,7 +872,7 @@ Consort-Holds: node
       </build>
     </profile>
     <profile>
-      <!-- Writes a report for each module. It checks nothing, and slows the tests down. -->
+      <!-- Writes a coverage report for each module. This profile enforces no minimum, and slows the tests down. -->
       <id>coverage</id>
       <build>
         <plugins>
@@ -894,7 +911,9 @@ Consort-Holds: node
       </build>
     </profile>
     <profile>
-      <!-- A test that -Dtest names runs with all its seeds, without the wait for Error Prone. -->
+      <!--
+        A test that is selected with -Dtest runs with all its seeds, and the build skips Error Prone to save time.
+      -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -981,7 +1000,7 @@ Consort-Holds: node
             <executions>
               <execution>
                 <id>release</id>
-                <!-- Before 'deploy', but not in 'verify', which anybody can run. -->
+                <!-- This check runs before 'deploy', but not during 'verify', which anybody must be able to run. -->
                 <phase>install</phase>
                 <goals>
                   <goal>enforce</goal>
@@ -1074,7 +1093,10 @@ Consort-Holds: node
       </build>
     </profile>
     <profile>
-      <!-- Added to the finished jar, so that the compiler, bnd and the tests keep using the class path. ModulePathTest checks it. -->
+      <!--
+        The module descriptor is added to the finished jar, so that the compiler, bnd and the tests keep using the class
+        path. ModulePathTest checks the descriptor.
+      -->
       <id>module-descriptor</id>
       <activation>
         <file>
@@ -1116,7 +1138,10 @@ Consort-Holds: node
         <jdk>[24,)</jdk>
       </activation>
       <properties>
-        <!-- Netty and Aeron use both; newer JDKs warn about it or refuse. -->
+        <!--
+          Netty and Aeron use native access and sun.misc.Unsafe. Without these flags, newer JDKs warn about both or
+          refuse them.
+        -->
         <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
         <nullaway.jspecify>true</nullaway.jspecify>
       </properties>

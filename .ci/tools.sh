@@ -5,7 +5,8 @@ die() {
     exit 1
 }
 
-# JDK locations differ between machines. The file "release" in each JDK has its version.
+# Prints the directory of the JDK with the given version. JDK locations differ between machines, so this reads the
+# version from the file "release" in each JDK.
 jdk_home() {
     local wanted=$1 home
     for home in "${JAVA_HOME:-}" /usr/lib/jvm/* /opt/java/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
@@ -17,8 +18,9 @@ jdk_home() {
     return 1
 }
 
-# install_missing COMMAND=PACKAGE...: installs what the build needs. The commands named are installed too where that is
-# possible; without them, tests fail. For a package without a command, name one of its folders.
+# install_missing COMMAND=PACKAGE...: installs what the build needs. If possible, it also installs the package of each
+# named command that is missing; without these commands, tests fail. For a package that has no command, name one of its
+# folders instead.
 install_missing() {
     local missing=() tool
     command -v git >/dev/null || missing+=(git)

@@ -141,7 +141,7 @@
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.http.jetty12</artifactId>
       <exclusions>
-        <!-- Contained in the bundle already. -->
+        <!-- The bundle already embeds its dependencies. -->
         <exclusion>
           <groupId>*</groupId>
           <artifactId>*</artifactId>

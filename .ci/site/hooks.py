@@ -1,4 +1,4 @@
-"""Makes a site of documents that are written for GitHub."""
+"""MkDocs hooks that build a site from documents that are written for GitHub."""
 import re
 from pathlib import Path
 
@@ -8,7 +8,7 @@ LINK = re.compile(r"\[([^]]+)]\(([^)#]+\.md)\)")
 
 
 def on_config(config):
-    """The navigation follows docs/README.md."""
+    """Builds the site's navigation from docs/README.md."""
     nav = [{"Home": ["README.md", {"All documents": "docs/README.md"}, "CHANGELOG.md", "CONTRIBUTING.md"]}]
     for section in (Path(config.docs_dir) / "docs/README.md").read_text().split("\n## ")[1:]:
         topics = [{topic: [{title[0].upper() + title[1:]: f"docs/{page}"} for title, page in LINK.findall(links)]}
@@ -18,7 +18,9 @@ def on_config(config):
 
 
 def on_files(files, config):
-    """GitHub lists the files of a folder. The templates are such folders."""
+    """Generates a file listing for each template folder. The documents link to these folders, which GitHub lists by
+    itself.
+    """
     root = Path(config.docs_dir)
     templates = root / "docs/templates"
     for folder in [templates, *filter(Path.is_dir, templates.iterdir())]:

@@ -18,5 +18,5 @@ markdown_extensions:
   - pymdownx.superfences
   - toc:
       permalink: true
-      # As on GitHub
+      # Generates the same anchors for headings as GitHub.
       slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}

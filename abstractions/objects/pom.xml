@@ -14,7 +14,7 @@
 
   <properties>
     <vertx.version>5.1.2</vertx.version>
-    <!-- These tests mostly wait for timeouts. -->
+    <!-- These tests mostly wait for timeouts, so they run in two JVMs in parallel. -->
     <forkCount>2</forkCount>
   </properties>
 

@@ -41,7 +41,7 @@
       <artifactId>consort-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only the OSGi part logs. -->
+    <!-- Only the OSGi integration of this module writes to the log. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

@@ -13,12 +13,12 @@
   <description>Architecture and style tests for all modules</description>
 
   <properties>
-    <!-- No other module depends on it. -->
+    <!-- This module is not installed or published, because no other module depends on it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
-  <!-- All checked modules, so that they are built first. -->
+  <!-- Depends on all modules that the tests check, so that they are built first. -->
   <dependencies>
     <dependency>
       <groupId>org.consort</groupId>
@@ -137,7 +137,7 @@
       <version>${project.version}</version>
       <scope>test</scope>
       <exclusions>
-        <!-- The products that it measures are not checked here. -->
+        <!-- Excludes the products that the benchmarks measure, which are not checked here. -->
         <exclusion>
           <groupId>*</groupId>
           <artifactId>*</artifactId>
@@ -149,7 +149,7 @@
       <artifactId>consort-launcher</artifactId>
       <scope>test</scope>
       <exclusions>
-        <!-- ArchUnit would use it to log at the most verbose level. -->
+        <!-- Excludes Logback, because ArchUnit would use it to log at the most verbose level. -->
         <exclusion>
           <groupId>ch.qos.logback</groupId>
           <artifactId>*</artifactId>

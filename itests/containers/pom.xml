@@ -13,12 +13,15 @@
   <description>Integration tests of the distribution</description>
 
   <properties>
-    <!-- No other module depends on it. -->
+    <!-- This module is not installed or published, because no other module depends on it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <forkCount>${critical.forks}</forkCount>
     <consort.prepare>false</consort.prepare>
-    <!-- In both tiers: each framework in the test's JVM has classes of its own, and lives for a few seconds. -->
+    <!--
+      Disables the optimizing JIT compiler in both tiers. Each OSGi framework in the test's JVM loads its own classes,
+      and runs for only a few seconds.
+    -->
     <test.tuning>-XX:TieredStopAtLevel=1</test.tuning>
   </properties>
 
@@ -75,7 +78,7 @@
       <artifactId>consort-launcher</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Built first, for an external project that depends on them. -->
+    <!-- These modules must be built first, because the tests build an external project that depends on them. -->
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-junit</artifactId>
@@ -159,7 +162,7 @@
       <artifactId>snakeyaml</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The load under which a group changes to the new protocol. -->
+    <!-- The demo generates the load under which a group changes to the new protocol. -->
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-demo</artifactId>
@@ -261,19 +264,23 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
-            <!-- After packaging: 'mvn test' has no distribution yet. -->
+            <!-- The tests run after packaging, because the distribution does not exist yet in the phase 'test'. -->
             <id>default-test</id>
             <phase>integration-test</phase>
           </execution>
         </executions>
         <configuration>
           <!--
-            The export is the same as in the launcher's manifest. Each collection clears soft references, because the JDK
-            keeps one to the class it linked last, and LeakCheck would take that for a leak.
+            The export is the same as in the launcher's manifest. The second option makes each garbage collection clear
+            soft references. The JDK keeps a soft reference to the class that it linked last, and LeakCheck would
+            mistake that for a leak.
           -->
           <argLine>@{argLine} ${test.flags} --add-exports java.base/jdk.internal.misc=ALL-UNNAMED -XX:SoftRefLRUPolicyMSPerMB=0</argLine>
           <environmentVariables>
-            <!-- The same for containers in other processes. SmokeTest and DemoTest use the script's own options. -->
+            <!--
+              Containers in other processes get the same JIT options. SmokeTest and DemoTest use the script's own
+              options instead.
+            -->
             <CONSORT_OPTS>${test.tuning}</CONSORT_OPTS>
           </environmentVariables>
           <systemPropertyVariables>
@@ -352,7 +359,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- If the add-ons have been deleted, these tests do not compile. -->
+      <!-- If the add-ons have been deleted, this profile excludes the tests that do not compile without them. -->
       <id>core</id>
       <activation>
         <file>
@@ -378,7 +385,7 @@
     <profile>
       <id>full</id>
       <properties>
-        <!-- The class archive pays for itself after a few containers. -->
+        <!-- Creates the class data archive, which saves time overall once a few containers have started. -->
         <consort.prepare>true</consort.prepare>
       </properties>
     </profile>

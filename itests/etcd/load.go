@@ -31,7 +31,8 @@ func number(index int) int {
 }
 
 func main() {
-	// The client shares the cores with the servers, so it should take as little of them as it can.
+	// Collects garbage rarely. The client shares the cores with the servers, so it should use as little CPU time as
+	// possible.
 	debug.SetGCPercent(2000)
 	client, err := clientv3.New(clientv3.Config{Endpoints: strings.Split(os.Args[1], ",")})
 	if err != nil {

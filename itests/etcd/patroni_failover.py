@@ -55,7 +55,7 @@ class Patroni:
                 if os.readlink(process / "cwd") == f"{self.home}/data":
                     os.kill(int(process.name), signal.SIGKILL)
             except OSError:
-                pass  # It has ended.
+                pass  # The process has already ended.
 
 
 def sql(statement):

@@ -15,7 +15,7 @@ def encoded(text):
 
 
 def within(operation, kind):
-    """The requests of a kind in an operation, at any depth."""
+    """Returns the requests of the given kind in an operation, including those in nested transactions."""
     txn = operation.get("request_txn", {"success": [], "failure": []})
     return [operation[kind]] if kind in operation else [found for each in txn["success"] + txn["failure"] for found in within(each, kind)]
 
@@ -26,7 +26,7 @@ def covers(request, key):
 
 
 class Requests:
-    """Generates requests, with the revisions of etcd."""
+    """Generates random requests. Revisions in them use etcd's numbering."""
 
     def __init__(self, seed):
         self.random = random.Random(seed)
@@ -75,7 +75,8 @@ class Requests:
         while True:
             chosen = [self.random.choice(kinds)() for _ in range(self.random.randint(0, 3))]
             nested = [each for each in chosen if "request_txn" in each]
-            # Both refuse to put and delete a key in one request. But etcd overlooks a deletion in a later nested transaction.
+            # Both etcd and Consort refuse to put and delete the same key in one request. But etcd overlooks a deletion
+            # in a later nested transaction, so such requests are not generated.
             if not any(covers(delete, put["key"]) for i, first in enumerate(nested) for put in within(first, "request_put")
                        for later in nested[i + 1:] for delete in within(later, "request_delete_range")):
                 return chosen
@@ -107,7 +108,7 @@ def run(folder, seed=None):
     print(f"random: seed {seed}")
     requests = Requests(seed)
     with Etcd(folder) as etcd, Consort(folder) as consort:
-        # Consort's revisions have gaps, so each of etcd's is mapped to the one of the same write.
+        # Consort's revisions have gaps, so this maps each of etcd's revisions to Consort's revision of the same write.
         revisions = {0: 0, 1: 1}
         errors = 0
         for number in range(REQUESTS):

@@ -29,7 +29,7 @@
       <groupId>org.consort</groupId>
       <artifactId>consort-quorum</artifactId>
     </dependency>
-    <!-- The test brings its own version, 5 or 6. -->
+    <!-- The application's tests provide their own version of JUnit, 5 or 6. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>

@@ -1,4 +1,4 @@
-"""Clients that add to one counter at every pod, and the checks of what they and the pods' logs have seen."""
+"""Clients that add to one counter at every pod, and checks of the clients' results and the pods' logs."""
 import ctypes
 import http.client
 import json
@@ -18,7 +18,9 @@ Term = namedtuple("Term", "began ended pod")
 
 
 class History:
-    """It reads the nodes' files and not the API server, so it also finds pods that Kubernetes has forgotten."""
+    """Records the writes at all pods. It finds the pods in the nodes' files instead of the API server, so it also finds
+    pods that Kubernetes has forgotten.
+    """
 
     def __init__(self, lab, name, add):
         """add(address) adds 1 at a pod, and returns the new count."""
@@ -39,7 +41,7 @@ class History:
                     threading.Thread(target=self.write_to, args=[pod], daemon=True).start()
 
     def keep_logs(self):
-        """The kubelet deletes the log of a pod with the pod."""
+        """Keeps a hard link to each pod's log, because the kubelet deletes the log together with the pod."""
         for log in self.lab.glob(f"node*/log/pods/default_{self.name}-*/*/*.log"):
             _, pod, uid = log.parts[-3].split("_")
             kept = self.lab / "logs" / f"{pod}.{uid[:4]}.{log.name}"
@@ -59,7 +61,7 @@ class History:
                 yield name, sandbox["result"]["ips"][0]["address"].split("/")[0], machine
 
     def write_to(self, pod):
-        """The client is on the pod's machine, so both sides of a partition have clients."""
+        """Keeps writing to one pod. The client runs on the pod's machine, so both sides of a partition have clients."""
         name, address, machine = pod
         with open(f"/proc/{machine}/ns/net") as network:
             assert ctypes.CDLL(None).setns(network.fileno(), CLONE_NEWNET) == 0
@@ -80,7 +82,7 @@ class History:
         self.watcher.join()
 
     def forget(self):
-        """What has happened so far may have broken the rules."""
+        """Excludes the history so far from the checks, because it may contain permitted violations."""
         self.since = time.time()
 
     def after(self, moment):
@@ -96,7 +98,7 @@ class History:
         return {log.name: log.read_text(errors="replace") for log in (self.lab / "logs").glob(f"{self.name}-*")}
 
     def terms(self):
-        """From the first to the last run of the leader's job after each election."""
+        """Yields each period of leadership, from the first to the last run of the leader's job after an election."""
         for name, log in self.logs().items():
             for term in log.split("This instance leads"):
                 runs = [datetime.fromisoformat(at).timestamp() for at in re.findall(r" F (\S+) .*Sending reminders", term)]
@@ -105,7 +107,8 @@ class History:
                     yield Term(runs[0], runs[-1], name.split(".")[0])
 
     def faults(self):
-        """What a linearizable counter, and an election with one leader, could not have done."""
+        """Returns the observed violations of two rules: the counter is linearizable, and there is one leader at a time.
+        """
         found = []
         overlaps = [(min(a.ended, b.ended) - b.began, a.pod, b.pod) for a, b in combinations(sorted(self.terms()), 2) if b.began < a.ended]
         if overlaps:

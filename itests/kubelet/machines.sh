@@ -1,9 +1,10 @@
-# Machines: each has its own network, mounts, processes, host name, IPC and cgroups. LAB names the folder for their state.
+# Functions for simulated machines. Each machine has its own network, mounts, processes, host name, IPC and cgroups. LAB names the folder for their state.
 # The machine 'hub' routes between the others. Machine N has the address 10.99.N.2. Nothing leaves these networks.
 : "${LAB:?set LAB to a folder for the state}"
 export LAB PATH=$PATH:/usr/sbin:/sbin
 
-# One folder in each hierarchy, below the cgroup of the caller, so that the caller's limits still apply.
+# Prints one cgroup folder for each hierarchy. Each is below the caller's cgroup, so that the caller's limits still
+# apply.
 cgroups() {
     [ -s "$LAB/cgroups" ] || while IFS=: read -r _ controllers path; do
         controllers=${controllers#name=}
@@ -50,7 +51,7 @@ power_on() {
     touch "$LAB/$1/wired"
 }
 
-# power_off NAME: all its processes end at once
+# power_off NAME: kills all processes of the machine at once
 power_off() {
     [ -s "$LAB/$1/pid" ] || return 0
     local pid group
@@ -75,7 +76,8 @@ power_off_all() {
 net() { nsenter -n -t "$(cat "$LAB/$1/pid")" "${@:2}"; }
 ip_on() { net "$1" ip "${@:2}"; }
 
-# cut NAME...: these machines reach only each other. The packets are dropped without a word.  mend: undoes it.
+# cut NAME...: partitions the network, so that these machines reach only each other. Other packets are silently dropped.
+# 'mend' heals the partition.
 cut() {
     local names
     names=$(IFS=,; echo "$*")
@@ -93,7 +95,7 @@ NFT
 }
 mend() { net hub nft delete table ip cut; }
 
-# In a machine: mounts its own /sys, and makes the kernel's global settings read-only.
+# Runs inside a machine. Mounts the machine's own /sys, and makes the kernel's global settings read-only.
 shield() {
     mount --bind /proc/sys /proc/sys
     mount --bind /proc/sys/net /proc/sys/net

@@ -13,12 +13,14 @@
   <description>Deterministic simulation tests with fault injection</description>
 
   <properties>
-    <!-- No other module depends on it. -->
+    <!-- This module is not installed or published, because no other module depends on it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- These tests run classes of other modules, which measure their own coverage. -->
     <jacoco.skip>true</jacoco.skip>
-    <!-- In both tiers, one JVM uses all cores, and runs long enough for the optimizing compiler. -->
+    <!--
+      Keeps the optimizing JIT compiler enabled in both tiers. One JVM uses all cores, and runs long enough to benefit.
+    -->
     <test.tuning/>
     <!--
       Pauses do not matter in virtual time, and this collector takes about 15 % less CPU than G1. Each test takes other paths, so the JIT

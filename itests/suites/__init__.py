@@ -1,1 +1,1 @@
-"""What the suites of .ci/outside share. That script puts this package on the path."""
+"""Shared code of the suites of .ci/outside. That script puts this package on the Python path."""

@@ -1,4 +1,4 @@
-"""Clusters of three on the loopback: of etcd, and of Consort."""
+"""Clusters of three etcd or Consort nodes on the loopback address."""
 import json
 import os
 import shutil

@@ -1,4 +1,6 @@
-"""Containers on hosts of their own, in a durable group and one in memory, and clients that count in both and check what they read."""
+"""Containers on separate hosts that form one durable group and one in-memory group, and clients that increment counters
+in both groups and check the values that they read.
+"""
 import base64
 import collections
 import contextlib
@@ -34,7 +36,7 @@ class Container:
                            f"static.members = {','.join(host.name for host in hosts)}\n")
         (etc / "org.consort.transport.tcp-main.cfg").write_text(f"bind = {self.host.ip}\nport = 7800\n")
         (etc / "org.consort.etcd.cfg").write_text(f"host = {self.host.ip}\nanonymous = true\n")
-        # Without the optimizing compiler, which would take the processors from the others after each restart.
+        # Disables the optimizing JIT compiler, which would take CPU time from the other nodes after each restart.
         (etc / "jvm.options").write_text("-Xms256m -Xmx256m -XX:+AlwaysPreTouch -XX:TieredStopAtLevel=1\n")
         sh(f"mkdir -p {self.home}/deploy; cp {counters} {self.home}/deploy/")
 
@@ -85,7 +87,7 @@ class Client(threading.Thread):
     """Adds 1 to a counter at one node, and reads it at another.
 
     A read must include every acknowledged addition and all that an earlier read included, and nothing but additions that were
-    not refused. After an unknown outcome, the client takes the next counter, so that no other addition can hide behind that one.
+    not refused. After an unknown outcome, the client takes the next counter, so that the uncertain addition can't mask the loss of another.
     """
 
     PAUSE_SECONDS = 0.2
@@ -148,7 +150,7 @@ class Deployment:
 
     @contextlib.contextmanager
     def without_writes(self):
-        """For actions that may lose the latest writes."""
+        """Pauses the clients' writes during an action that may lose the latest writes."""
         with contextlib.ExitStack() as paused:
             for client in self.clients:
                 paused.enter_context(client.writing)
@@ -188,7 +190,7 @@ def build_counters(distribution, folder):
 
 @contextlib.contextmanager
 def deployment(distribution, folder, names):
-    """Each node gets its own copy of the distribution."""
+    """Sets up the hosts and their containers. Each node gets its own copy of the distribution."""
     counters, secrets = build_counters(distribution, folder), folder / "secrets"
     secrets.touch(0o600)
     secrets.write_text(f"k1 = {base64.b64encode(os.urandom(32)).decode()}\n")

@@ -31,7 +31,7 @@ class Guide:
         self.exports += command + "\n"
 
     def follow(self, *headings):
-        """Skips the servers that are running."""
+        """Runs the commands under these headings, except those that start a server that is already running."""
         for heading in headings:
             block = re.search(r"```sh\n(.*?)```", self.sections[heading], re.DOTALL)[1]
             for command in block.replace("\\\n", "").splitlines():
@@ -113,13 +113,13 @@ class Writers:
 
 
 class Endpoint(threading.local):
-    """An HTTP server, with one connection for each thread. It repeats no request."""
+    """A client of an HTTP server, with one connection for each thread. It never retries a request."""
 
     def __init__(self, connect, headers):
         self.connection, self.headers, self.last_request = connect(), headers, 0
 
     def request(self, method, path, body=None):
-        # Servers close idle connections: a filer of SeaweedFS after 10 s.
+        # Reconnects after a pause, because servers close idle connections. A filer of SeaweedFS does so after 10 s.
         if time.monotonic() - self.last_request > 5:
             self.connection.close()
         self.last_request = time.monotonic()
@@ -135,7 +135,9 @@ class Endpoint(threading.local):
 
 
 def rolling_restart(store, writers, results):
-    """Failures on etcd are only reported."""
+    """Restarts the store's nodes one at a time under load. With etcd as the store, failed writes are reported but do
+    not fail the test.
+    """
     with writers.during("rolling restart", results):
         leader = store.leader()
         for number in range(leader, leader + 3):

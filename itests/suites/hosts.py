@@ -78,7 +78,7 @@ class Host:
 
 @contextlib.contextmanager
 def hosts_named(names, folder):
-    """The caller's namespace has the switch, and is the client."""
+    """Creates hosts with these names. The caller's network namespace contains the switch, and acts as the client."""
     sh("""ip link add switch address 02:00:00:00:00:09 up type bridge mcast_snooping 0
           ip address add 10.0.0.9/24 dev switch
           ip address add fd00::9/64 dev switch nodad
@@ -122,7 +122,8 @@ class Observer(threading.Thread):
         last = time.monotonic()
         while not self.is_done:
             holders = self.holders()
-            # A sample is not atomic. Two hosts that are both in the next one too have held the service at the same time.
+            # A sample is not atomic, so an overlap counts only if the same two hosts are also holders in a second
+            # sample.
             self.overlaps += len(holders) > 1 and len(holders & self.holders()) > 1
             self.samples += 1
             time.sleep(0.01 - time.monotonic() % 0.01)

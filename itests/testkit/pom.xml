@@ -60,7 +60,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- It needs the module of the commands, which is built later. OwnModelTest builds and runs it. -->
+          <!-- This class needs consort-commands, which is built later. OwnModelTest builds and runs it instead. -->
           <testExcludes>
             <exclude>**/CounterExtension.java</exclude>
           </testExcludes>

@@ -53,7 +53,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The examples' transcripts are there. -->
+          <!-- The golden transcripts of the examples are in this directory. -->
           <workingDirectory>${project.basedir}/../../docs/templates/protocol</workingDirectory>
           <systemPropertyVariables>
             <token.directory>${project.basedir}/../../docs/templates/token</token.directory>

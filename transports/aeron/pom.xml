@@ -99,7 +99,10 @@
         <artifactId>bnd-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Aeron's jars are not bundles. Our container has them on its class path, and others install this one. -->
+            <!--
+              Packs Aeron's jars into a bundle, because they are not bundles themselves. Our container has the jars on
+              its class path; other containers install this bundle.
+            -->
             <id>libraries</id>
             <goals>
               <goal>bnd-process</goal>

@@ -13,7 +13,7 @@
   <description>The TCP transport, on Netty</description>
 
   <properties>
-    <!-- Only the optimizing compiler makes cryptography fast. -->
+    <!-- Keeps the optimizing JIT compiler enabled, because cryptography is slow without it. -->
     <test.tuning/>
   </properties>
 

@@ -15,7 +15,7 @@
   <properties>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <!-- Only the optimizing compiler makes cryptography fast. -->
+    <!-- Keeps the optimizing JIT compiler enabled, because cryptography is slow without it. -->
     <test.tuning/>
   </properties>
 
@@ -110,7 +110,7 @@
       <artifactId>org.osgi.service.metatype.annotations</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- For the command that runs in the launcher. The bundle does not import its packages. -->
+    <!-- Needed only by the command that runs in the launcher. The bundle does not import the launcher's packages. -->
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-launcher</artifactId>
@@ -168,8 +168,10 @@
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
         <configuration>
-          <!-- gRPC has no OSGi headers, so the bundle contains it and its libraries. Netty's core is the container's.
-               A plain JVM ignores these copies, and uses the dependencies above. -->
+          <!--
+            gRPC has no OSGi headers, so the bundle embeds gRPC and its libraries. Netty's core comes from the
+            container. A plain JVM ignores the embedded copies, and uses the dependencies above.
+          -->
           <bnd><![CDATA[
 -includeresource: \
   lib/grpc-api.jar=grpc-api-[0-9][0-9.]*.jar;lib:=true, \

@@ -43,7 +43,10 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The last version of the suite on Maven Central. It runs with the core above. -->
+    <!--
+      The last version of the test suite that is on Maven Central. It runs against the version of ShedLock's core that
+      is declared above.
+    -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-test-support</artifactId>

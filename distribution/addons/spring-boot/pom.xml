@@ -50,7 +50,7 @@
       <version>${spring-boot.version}</version>
       <scope>provided</scope>
     </dependency>
-    <!-- Boot 4 has moved the health API here. -->
+    <!-- Spring Boot 4 has moved the health API to this artifact. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>

@@ -17,7 +17,7 @@
       <groupId>org.consort</groupId>
       <artifactId>consort-commands</artifactId>
     </dependency>
-    <!-- For the command that runs in the launcher. The bundle does not import its packages. -->
+    <!-- Needed only by the command that runs in the launcher. The bundle does not import the launcher's packages. -->
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-launcher</artifactId>
@@ -49,7 +49,10 @@
       <artifactId>consort-processes</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only the jar of the commands contains these, and 'mvn test' builds no jars. -->
+    <!--
+      These libraries are embedded in the jar of consort-commands, but 'mvn test' builds no jars, so the tests need them
+      directly.
+    -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
@@ -68,7 +71,10 @@
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
         <configuration>
-          <!-- Only a candidate uses these two, and it runs outside the container. -->
+          <!--
+            The launcher's packages and sun.misc are not imported: only a candidate uses them, and it runs outside the
+            container.
+          -->
           <bnd><![CDATA[
 Import-Package: !org.jspecify.*, !org.consort.launcher.*, !sun.misc, *
 ]]></bnd>

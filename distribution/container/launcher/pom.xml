@@ -13,7 +13,10 @@
   <description>Launcher and command-line client</description>
 
   <dependencies>
-    <!-- For commands that work from outside a container. Their class path has the bundle's jar, that of a container does not. -->
+    <!--
+      Needed by the commands that run outside a container. The bundle's jar is on their class path, but not on a
+      container's.
+    -->
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-api</artifactId>
@@ -29,13 +32,13 @@
       <artifactId>jline-reader</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- The doctor greets seeds at the group's security level. -->
+    <!-- 'consort doctor' needs the host to contact seeds at the group's security level. -->
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-host</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- It reads the configuration of a group as a node does. -->
+    <!-- Needed to read a group's configuration in the same way as a node. -->
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-node</artifactId>
@@ -71,7 +74,10 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- On the container's class path only for bundles: shared-packages.txt exports its packages. -->
+    <!--
+      This API is on the container's class path only so that bundles can use it: shared-packages.txt exports its
+      packages.
+    -->
     <dependency>
       <groupId>org.osgi</groupId>
       <artifactId>org.osgi.service.component</artifactId>

@@ -130,7 +130,10 @@
       <artifactId>org.osgi.service.component</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- With this API in place, Metatype can come and go without a refresh of Declarative Services. -->
+    <!--
+      If this API is installed, the Metatype bundle can be installed and removed without a refresh of Declarative
+      Services.
+    -->
     <dependency>
       <groupId>org.osgi</groupId>
       <artifactId>org.osgi.service.metatype</artifactId>

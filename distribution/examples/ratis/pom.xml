@@ -13,7 +13,10 @@
   <description>Apache Ratis as a protocol</description>
 
   <properties>
-    <!-- In both tiers, one JVM runs several tests at once, and ends before the optimizing compiler has paid for itself. -->
+    <!--
+      Disables the optimizing JIT compiler in both tiers. One JVM runs several tests at once, and exits before the
+      optimization would pay off.
+    -->
     <test.tuning>-XX:TieredStopAtLevel=1</test.tuning>
   </properties>
 

@@ -51,7 +51,7 @@
       <artifactId>org.apache.felix.http.jetty12</artifactId>
       <scope>provided</scope>
       <exclusions>
-        <!-- Contained in the bundle already. -->
+        <!-- The bundle already embeds its dependencies. -->
         <exclusion>
           <groupId>*</groupId>
           <artifactId>*</artifactId>

@@ -120,7 +120,7 @@
 
   <profiles>
     <profile>
-      <!-- Unless the add-ons have been deleted, the tests check the alerts for their gauges. -->
+      <!-- Unless the add-ons have been deleted, the tests also check the alerts for the add-ons' gauges. -->
       <id>addons</id>
       <activation>
         <file>

@@ -242,7 +242,10 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Without its parent, so that an import does not also set the versions of Netty, JUnit and the rest. -->
+        <!--
+          Publishes this POM without its parent, so that importing it does not also set the versions of Netty, JUnit and
+          other libraries.
+        -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <version>1.7.3</version>

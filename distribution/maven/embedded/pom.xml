@@ -85,7 +85,10 @@
       </activation>
     </profile>
     <profile>
-      <!-- A node can join a group only if it has all of its models, and the groups of containers have this one. -->
+      <!--
+        A node can join a group only if it has all of the group's models, and groups that run in containers use the
+        features model.
+      -->
       <id>addons</id>
       <activation>
         <activeByDefault>true</activeByDefault>

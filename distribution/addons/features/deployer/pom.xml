@@ -25,7 +25,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- These three are copied into the bundle. -->
+    <!-- The next three libraries are copied into the bundle. -->
     <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.cm.json</artifactId>
@@ -153,7 +153,7 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The reference implementation of the format, to compare with. -->
+    <!-- The reference implementation of the feature format. The tests compare our implementation with it. -->
     <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.feature</artifactId>
@@ -169,7 +169,10 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Copies that an earlier build made would hide newer versions of the libraries. -->
+        <!--
+          Deletes the library classes that an earlier build copied, because they would hide newer versions of the
+          libraries.
+        -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>

@@ -37,7 +37,10 @@
       <artifactId>consort-junit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only the jar of the commands contains these, and 'mvn test' builds no jars. -->
+    <!--
+      These libraries are embedded in the jar of consort-commands, but 'mvn test' builds no jars, so the tests need them
+      directly.
+    -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>

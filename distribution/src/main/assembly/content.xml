@@ -60,7 +60,10 @@
         <exclude>org.consort:consort-addons</exclude>
       </excludes>
     </dependencySet>
-    <!-- After all modules that groups need, because configurations from the last run are available as soon as the node starts. -->
+    <!--
+      The node starts after all modules that groups need, because the configurations from the last run are available as
+      soon as it starts.
+    -->
     <dependencySet>
       <outputDirectory>bundles/4</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
@@ -68,7 +71,7 @@
         <include>org.consort:consort-node</include>
       </includes>
     </dependencySet>
-    <!-- Before File Install, so that this bundle handles the files that are in deploy/ at the start. -->
+    <!-- Starts before File Install, so that this bundle handles the files that are already in deploy/ at startup. -->
     <dependencySet>
       <outputDirectory>bundles/5</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
@@ -84,7 +87,7 @@
         <include>org.apache.felix:org.apache.felix.fileinstall</include>
       </includes>
     </dependencySet>
-    <!-- Bundles that use groups start while these form: the commands, and most add-ons. -->
+    <!-- Bundles that use groups, such as the commands and most add-ons, start while the groups form. -->
     <dependencySet>
       <outputDirectory>bundles/7</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
@@ -93,8 +96,10 @@
         <include>org.apache.felix:org.apache.felix.gogo.*</include>
       </includes>
     </dependencySet>
-    <!-- Levels above the container's initial one: started when the groups have formed, if HTTP is configured. The server
-         is last, because its configuration has been corrected by then. -->
+    <!--
+      These start levels are above the container's initial level. They are started when the groups have formed, if HTTP
+      is configured. The HTTP server starts last, because its configuration has been corrected by then.
+    -->
     <dependencySet>
       <outputDirectory>bundles/20</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>

@@ -5,7 +5,10 @@
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
   <dependencySets>
-    <!-- Before the node: APIs, models, and what they need as soon as a group is joined. -->
+    <!--
+      Bundles that start before the node: APIs, models, and the bundles that these need as soon as the node joins a
+      group.
+    -->
     <dependencySet>
       <outputDirectory>bundles/3</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
@@ -15,7 +18,7 @@
         <include>org.consort:consort-deployer</include>
       </includes>
     </dependencySet>
-    <!-- All others start while the groups form. The command line has this folder on its class path. -->
+    <!-- All other bundles start while the groups form. This folder is also on the class path of the command line. -->
     <dependencySet>
       <outputDirectory>bundles/7</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
@@ -29,7 +32,7 @@
         <exclude>org.consort:consort-webconsole</exclude>
       </excludes>
     </dependencySet>
-    <!-- No start level: installed if 'webconsole = true' is configured. -->
+    <!-- This folder has no start level. Its bundles are installed only if 'webconsole = true' is configured. -->
     <dependencySet>
       <outputDirectory>webconsole</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>

@@ -8,7 +8,7 @@ metadata:
   name: consort
   labels: {app.kubernetes.io/name: consort}
 data:
-  # Files as in etc/ of a container's home.
+  # The same files as in the folder etc/ of a node's home.
   org.consort.node.cfg: |
     name = ${env:POD_NAME}
   org.consort.transport.tcp-main.cfg: |
@@ -17,15 +17,15 @@ data:
     port = 7800
   org.consort.group-main.cfg: |
     name = main
-    # All pods of the service, from DNS.
+    # Looks up the addresses of all pods of the service in DNS.
     seeds = dns:consort:7800
     # More than half of 'replicas'. This many nodes have to find each other before they bootstrap the group.
     bootstrap.quorum = 2
     security = encrypted
-    # The mounted file, so that a change of the Secret needs no restart.
+    # Reads the mounted file directly, so that a change of the Secret needs no restart.
     security.secrets = /run/secrets/consort/group
   org.consort.http.cfg: |
-    # All addresses, because 'kubectl port-forward' connects to the pod's loopback address.
+    # Listens on all addresses, because 'kubectl port-forward' connects to the pod's loopback address.
     host = 0.0.0.0
     port = 7880
     credentials = ${env:CONSORT_HOME}/secrets/http
@@ -43,7 +43,7 @@ spec:
   ports:
     - {name: group, port: 7800}
 ---
-# For HTTP clients. It has only the pods that are ready.
+# The service for HTTP clients. It includes only the pods that are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -60,7 +60,8 @@ metadata:
   name: consort
   labels: {app.kubernetes.io/name: consort}
 spec:
-  # One node at a time; the next only when the previous one is back in its groups, and its vote counts.
+  # Evicts one node at a time. The next node is evicted only when the previous one is back in its groups, and its vote
+  # counts.
   maxUnavailable: 1
   selector:
     matchLabels: {app.kubernetes.io/name: consort}
@@ -73,7 +74,7 @@ metadata:
 spec:
   serviceName: consort
   replicas: 3
-  # None is ready before a majority runs.
+  # Starts all pods at once, because no pod becomes ready before a majority is running.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: consort}
@@ -81,8 +82,8 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: consort}
     spec:
-      # Without shareProcessNamespace: the image's entry point needs process ID 1, so that a crash of the node is reported.
-      # Time for its groups to agree on a view without it.
+      # Do not set shareProcessNamespace: the image's entry point needs process ID 1, so that a crash of the node is
+      # reported. The grace period gives the node's groups time to agree on a view without the node.
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       securityContext:
@@ -91,7 +92,7 @@ spec:
         runAsGroup: 10001
         fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
-      # Two of three pods on one machine would block the group when it fails. So this needs three machines.
+      # If two of the three pods ran on one machine, its failure would block the group. So the pods need three machines.
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -117,7 +118,7 @@ spec:
           ports:
             - {name: group, containerPort: 7800}
             - {name: http, containerPort: 7880}
-          # It does not depend on the state of the group, because a restart does not repair a network.
+          # The liveness probe does not depend on the state of the group, because a restart does not repair a network.
           livenessProbe:
             httpGet: {path: /health/live, port: http}
             periodSeconds: 10

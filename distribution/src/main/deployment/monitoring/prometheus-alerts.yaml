@@ -58,7 +58,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} misses a voter of group {{ $labels.group }}"
       - alert: ConsortNoFailureTolerance
-        # A group that has never had a node to spare is silent.
+        # This alert does not fire for a group that could not tolerate a failure at any time in the last seven days.
         expr: consort_group_failure_tolerance == 0 and consort_group_primary == 1 and max_over_time(consort_group_failure_tolerance[7d]) > 0
         for: 5m
         labels: {severity: warning}

@@ -58,7 +58,10 @@
         <include>org.consort:consort-ratis</include>
       </includes>
     </dependencySet>
-    <!-- Apache's download has a shell, and a second one would kill it. -->
+    <!--
+      The shell is in a separate folder, because Apache's download of Felix has its own shell, which a second one would
+      stop.
+    -->
     <dependencySet>
       <outputDirectory>shell</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>

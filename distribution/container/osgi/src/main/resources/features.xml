@@ -28,7 +28,7 @@
     <bundle>mvn:org.consort/consort-memory/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-services/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-objects/${project.version}</bundle>
-    <!-- It starts after the modules that its groups need, and stops before them. -->
+    <!-- The node starts after the modules that its groups need, and stops before them. -->
     <bundle start-level="81">mvn:org.consort/consort-node/${project.version}</bundle>
   </feature>
 

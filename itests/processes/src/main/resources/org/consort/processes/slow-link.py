@@ -23,7 +23,7 @@ for interface in "all", "eth0":
     with open(f"/proc/sys/net/ipv4/conf/{interface}/rp_filter", "w") as setting:
         setting.write("0")
 subprocess.run("ip link set slow txqueuelen 10000 up".split(), check=True)
-# More specific than the route over eth0, which the raw socket uses.
+# This route is more specific than the route over eth0, so it takes precedence. The raw socket still sends over eth0.
 subprocess.run(f"ip route add {address.rpartition('.')[0]}.0/25 dev slow src {address}".split(), check=True)
 wire = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW)
 wire.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, b"eth0")

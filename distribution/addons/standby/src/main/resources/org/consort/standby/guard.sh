@@ -13,11 +13,12 @@
 unset CONSORT_GUARD
 mode=$1 address=$2 device=$3
 shift 3
-# Outside its own namespace, 'kill -1' would hit all processes of the user.
+# Refuses to run outside its own PID namespace, where 'kill -1' would signal all processes of the user.
 [ $$ = 1 ] || exit 1
 
 if [[ $address == *:* ]]; then
-    # Outgoing connections avoid an address that is not preferred. The metric keeps its route apart from that of the permanent address.
+    # Outgoing connections do not use an address that is not preferred. The metric keeps the route of this address
+    # separate from the route of the permanent address.
     options=(nodad metric 2048)
     announce=(ndptool -t na -U -i "$device" -T "${address%/*}" send)
     package=libndp-tools
@@ -39,7 +40,8 @@ probe() {
     type -P "${announce[0]}" >/dev/null || refuse "--address needs the program ${announce[0]}: install $package"
     ip link show dev "$device" &>/dev/null || refuse "there is no device '$device': 'ip link' lists the devices"
     ip address show to "$address" &>/dev/null || refuse "'$address' is not a valid address: use one like 10.0.0.50/24 or fd00::50/64"
-    # A guard's address expires, and is never preferred. One from DHCP expires too.
+    # Refuses an address that the machine already uses. An address that a guard has added expires and is never
+    # preferred. Expiry alone does not identify such an address, because addresses from DHCP expire too.
     [ -z "$(ip -o address show to "${address%/*}" permanent; ip -o address show to "${address%/*}" -deprecated)" ] ||
         refuse "${address%/*} is a permanent address of this machine: remove it from the network configuration, or choose another one"
     local cap_net_raw=13
@@ -49,7 +51,8 @@ probe() {
     promote_secondaries 2>/dev/null || refuse "--address needs the setting net.ipv4.conf.$device.promote_secondaries=1: set it with sysctl"
 }
 
-# If the device is reconfigured, the service's address may become its primary one. By default, the others would then be removed with it.
+# If the device is reconfigured, the service's address may become its primary address. By default, removing the primary
+# address would also remove the device's other addresses.
 promote_secondaries() {
     local setting=/proc/sys/net/ipv4/conf/$device/promote_secondaries
     [[ $address == *:* || $(<"$setting") == 1 ]] || echo 1 >"$setting"
@@ -61,7 +64,8 @@ remains() {
     read -r uptime _ </proc/uptime && (((left_ms = deadline_ms - 10#${uptime/./}0) > $1))
 }
 
-# Answers a deadline. The kernel removes the address when its lifetime ends. That counts from whenever 'ip' gets to run, so a slow call is repeated.
+# Handles a new deadline: renews the address, and prints the reply. The kernel removes the address when its lifetime
+# ends. The lifetime counts from the moment at which 'ip' actually runs, so a slow call is repeated.
 renew() {
     local reply=ok
     [ "$address" ] || { echo $reply && return; }
@@ -76,14 +80,15 @@ renew() {
             refuse "cannot set the address $address"
         remains $((left_ms - 500)) && break
     done
-    # Neighbours may miss an announcement, or be cut off at the time.
+    # Repeats the announcement of the address, because neighbours may miss it, or be unreachable when it is sent.
     if ((!is_stopping && (renewals < 5 || renewals % 10 == 0))) && [ "$reply" = ok ]; then
         "${announce[@]}" >&2 &
     fi
     echo "$reply"
 }
 
-# Not 'kill -0 -1', which also finds the zombies that process 1 does not reap while it reads.
+# Succeeds if any other process is running. 'kill -0 -1' would not do, because it also finds zombies, which process 1
+# does not reap while it waits for input.
 are_others_running() {
     local file stat
     for file in /proc/[0-9]*/stat; do
@@ -91,7 +96,8 @@ are_others_running() {
     done
 }
 
-# Only the child of run_daemon. Its workers may die of these signals.
+# Sends a signal only to the daemon's first process, the child of run_daemon. These signals could kill the daemon's
+# workers.
 signal_daemon() {
     local file stat parent
     for file in /proc/[0-9]*/stat; do
@@ -101,7 +107,7 @@ signal_daemon() {
 
 run_daemon() {
     trap : TERM
-    # Background commands would inherit these signals as ignored.
+    # Resets SIGINT and SIGQUIT, which a background command would otherwise ignore.
     (trap - INT QUIT && remains 0 && exec -- "$@" >&3 2>&3 3>&-)
     local code=$? hint=
     ((code)) || hint=", but it must stay in the foreground"
@@ -113,7 +119,7 @@ if [ "$mode" = probe ]; then
     exit
 fi
 
-# The shell's own reports of killed processes would only confuse.
+# Discards the shell's own messages about killed processes, which would only confuse the reader of the daemon's output.
 exec 3>&2 2>/dev/null
 renewals=0 is_stopping=0
 read -r deadline_ms || exit 0

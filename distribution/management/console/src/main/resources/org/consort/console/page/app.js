@@ -90,7 +90,7 @@ class Page {
     setText(byId("line"), text ? "not connected" : "connected");
     if (text) {
       document.title = `${this.feed.group}: not connected`;
-      // The next pulse replaces both.
+      // The next sample from the node replaces both the headline and the alarm.
       setText(byId("headline"), "The state of the group is unknown");
       document.body.dataset.alarm = "doubt";
     }
@@ -109,7 +109,7 @@ class Page {
   }
 }
 
-// If the browser does not allow storage, it throws an exception.
+// Returns the browser's local storage, or an empty object if the browser forbids storage and throws an exception.
 function memory() {
   try {
     return localStorage;
@@ -130,7 +130,7 @@ function theme() {
   apply();
 }
 
-// The node's "groups" or its "extensions".
+// Loads the list of the node's "groups" or "extensions".
 async function load(what) {
   let items = [];
   const why = await problem(async () => {
@@ -141,14 +141,14 @@ async function load(what) {
   return { [what]: items, why };
 }
 
-// The groups of this node, each with its state if that is abnormal.
+// Shows links to the groups of this node. A link also shows the group's state if that state is abnormal.
 function choice(groups, chosen) {
   const links = groups.map(({ name, state, why }) => {
     const trouble = state === "ACTIVE" ? (why ? "warning" : "") : state.toLowerCase();
     return h("a", { href: `#group=${encodeURIComponent(name)}`, "aria-current": name === chosen ? "page" : undefined }, name, trouble ? h("small", {}, ` ${trouble}`) : "");
   });
   const text = (elements) => elements.map((each) => each.textContent).join();
-  // Otherwise, a link would lose the focus.
+  // Replaces the links only if they have changed, because a link that is replaced loses the focus.
   if (text(links) !== text([...byId("groups").children])) {
     byId("groups").replaceChildren(...links);
   }

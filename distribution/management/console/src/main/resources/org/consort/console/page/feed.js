@@ -1,4 +1,4 @@
-// The event stream of a group: its state and load once a second, however busy the group is.
+// Reads the event stream of a group, which reports the group's state and load once a second, however busy the group is.
 
 import { clock } from "./words.js";
 
@@ -32,7 +32,8 @@ export class Feed {
     if (this.#source.readyState !== EventSource.CLOSED) {
       return;
     }
-    // The browser gives up if the response is not a stream. In that case, the response has the reason.
+    // The browser stops reconnecting if the response is not a stream. In that case, an ordinary request gets the
+    // reason.
     const why = await problem(() => fetch(`/v1/groups/${encodeURIComponent(this.group)}`));
     this.#heard = Date.now();
     this.onProblem(why || "The connection to this node was closed. Reconnecting.");

@@ -16,7 +16,8 @@ export class Figure {
 
   constructor(place) {
     this.links = s("g", { class: "links" });
-    // Below the drawing, in separate layers, which the browser can move without redrawing anything.
+    // The moving dots are in separate layers below the drawing, so that the browser can move them without redrawing
+    // anything.
     this.tokens = h("div", { class: "tokens", "aria-hidden": "true" });
     this.people = s("g");
     const arrow = s("marker", { id: "arrow", viewBox: "0 0 8 8", refX: 5, refY: 4, markerWidth: 7, markerHeight: 7, orient: "auto" }, s("path", { d: "M0 0L8 4L0 8Z" }));
@@ -39,7 +40,7 @@ export class Figure {
     this.#draw(false);
   }
 
-  // No member has changed its position in the group, so there is no animation.
+  // Redraws the figure after a resize. There is no animation, because no member has changed its position in the group.
   #resized() {
     if (this.#group) {
       this.svg.classList.add("still");
@@ -52,7 +53,7 @@ export class Figure {
   #draw(resized) {
     const group = this.#group;
     const crowd = group.members.length > CROWD;
-    // It has more room then, which changes the size of the drawing.
+    // A large group gets more room on the page. Set the class first, because it changes the size of the drawing.
     this.place.parentElement.classList.toggle("crowd", crowd);
     const size = { ...this.#size(crowd, group.members.length), rate: group.rate ?? 0 };
     const ring = group.stack.protocol === "ring";
@@ -153,7 +154,7 @@ class Node {
     this.name.style.fontSize = `${Math.min(16, 64 / name.length)}px`;
   }
 
-  // Along the radius, readable from the left.
+  // Writes the name outside the circle, along the radius, turned so that it reads from left to right.
   #outside(text, place) {
     const { angle, node } = place;
     const left = Math.cos(angle) < -0.001;
@@ -179,7 +180,7 @@ class Node {
   }
 }
 
-// The position of each member: on a circle in the order of ranks, with the leader in the middle.
+// Returns the position of each member: on a circle in the order of ranks, with the leader in the middle.
 function arrange(members, leader, size) {
   const around = members.filter((member) => member !== leader);
   const places = new Map();
@@ -223,7 +224,8 @@ function spokes(group, leader, places) {
     });
 }
 
-// The console does not know which links such a protocol uses, so it draws no arrows. A large group shows only this node's links.
+// Draws the links of a protocol without a leader. The console does not know which links such a protocol uses, so it
+// draws no arrows. In a large group, it draws only this node's links.
 function mesh(group, places, size) {
   return group.members
     .flatMap((one, i) => group.members.slice(i + 1).map((other) => [one, other]))
@@ -249,7 +251,7 @@ function bead(kind, transform) {
   return made;
 }
 
-// Dots that move around the ring in its direction. The busier the group, the more there are.
+// Returns dots that move in the direction of the ring. The busier the group is, the more dots are shown.
 function beads(group, size) {
   if (group.members.length < 2) {
     return [];

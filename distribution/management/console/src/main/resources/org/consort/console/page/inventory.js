@@ -1,4 +1,5 @@
-// What applications keep in the group. The node searches and pages the lists, so only one page is ever loaded.
+// Lists the data that applications keep in the group. The node searches and pages the lists, so only one page is loaded
+// at a time.
 
 import { h, setText, tabs } from "./dom.js";
 import { problem } from "./feed.js";
@@ -29,7 +30,7 @@ function agreedValue(value, { size }) {
   return value === undefined ? "–" : String(Number.isInteger(value) ? value : Number(value.toPrecision(SIGNIFICANT_DIGITS)));
 }
 
-// A list that an extension has added, in the form of LISTS.
+// Converts a list that an extension has added into an entry like those of LISTS.
 function extensionList({ name, title, empty, columns }) {
   const numbers = Object.fromEntries(columns.filter((column) => column.count).map(({ field }) => [field, count]));
   return [name, { title, empty, numbers, columns: Object.fromEntries(columns.map((column) => [column.field, column.title])) }];
@@ -57,7 +58,8 @@ export class Inventory {
   #timer;
   #request = new AbortController();
 
-  // The list and the search text come from the URL's parameters, and go to setParameter.
+  // The selected list and the search text are read from the URL's parameters. Changes to them are passed to
+  // setParameter.
   constructor(place, group, extensionLists, parameters, setParameter) {
     this.lists = { ...LISTS, ...Object.fromEntries(extensionLists.map(extensionList)) };
     this.group = group;
@@ -83,7 +85,7 @@ export class Inventory {
     document.addEventListener("visibilitychange", () => this.#schedule(this.#offset));
   }
 
-  // Replaces any earlier request, whose late answer would show another page.
+  // Schedules the request for a page. It cancels any earlier request, whose late response would show the wrong page.
   #schedule(offset, delayMillis = 0) {
     this.#offset = Math.max(0, offset);
     this.#request.abort();
@@ -111,7 +113,8 @@ export class Inventory {
       return;
     }
     this.#draw(page, why && sentence(why.replace(/^not executed: /, "")));
-    // Counting a long queue takes time. A console must not keep its node busy.
+    // Refreshes less often if the request was slow, as when the node counts a long queue. A console must not keep its
+    // node busy.
     this.#schedule(this.#offset, Math.max(REFRESH_MILLIS, why ? 0 : 5 * (performance.now() - began)));
   }
 
@@ -119,7 +122,7 @@ export class Inventory {
     const { columns, empty, numbers = NUMBERS } = this.lists[this.#list];
     const head = Object.entries({ name: "Name", ...columns }).map(([field, title]) => h("th", { scope: "col", class: field in numbers ? "number" : undefined }, title));
     const table = h("table", { hidden: total === 0, class: head.length > 3 ? "wide" : undefined }, h("thead", {}, h("tr", {}, head)), h("tbody", {}, items.flatMap((item) => rows(item, Object.keys(columns), numbers))));
-    // Otherwise, a selected name would be lost with each refresh.
+    // Replaces the table only if it has changed, because replacing it clears the user's text selection.
     if (!table.isEqualNode(this.table)) {
       this.table.replaceWith(table);
       this.table = table;

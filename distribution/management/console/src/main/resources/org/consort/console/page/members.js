@@ -5,8 +5,9 @@ import { bytes, condition, count, micros } from "./words.js";
 
 const LOOPBACK = /^(localhost|127\..*|\[::1\])$/;
 
-// Returns the address of a member's console: as its properties announce it, else where it is if all nodes are configured as this one, from which the
-// page comes. Returns undefined if that can't be known, for example behind a proxy.
+// Returns the address of a member's console. The address comes from the member's properties. If they have none, the
+// member is assumed to be configured like the node that serves this page. Returns undefined if the address can't be
+// derived, for example behind a proxy.
 export function consoleOf(member, group) {
   const page = `#group=${encodeURIComponent(group.name)}`;
   if (member.properties.console) {
@@ -34,7 +35,7 @@ export class Table {
     this.table.hidden = byId("figure").hidden = members.length === 0;
     const rows = members.map((member) => this.#row(member, member.self ? undefined : consoleOf(member, group)));
     const body = this.table.tBodies[0];
-    // Otherwise, a link would lose the focus each second.
+    // Replaces the rows only if they have changed. Otherwise, a link would lose the focus every second.
     if (rows.length !== body.rows.length || rows.some((row, i) => row !== body.rows[i])) {
       body.replaceChildren(...rows);
     }

@@ -10,8 +10,8 @@ export class Plot {
   #marks = [];
   #at;
 
-  // read returns the value of a sample, and upper the top of a band above it. write formats them, and note adds a text about the last sample.
-  // With a floor, the scale is logarithmic above it.
+  // read returns the value of a sample, and upper returns the top of a band above that value. write formats these
+  // numbers, and note returns a text about the last sample. If floor is set, the scale is logarithmic above it.
   constructor(place, { title, about, read, write, upper, floor, note = () => "" }) {
     Object.assign(this, { read, write, upper, floor, note });
     this.more = h("p", { class: "axis" });
@@ -81,7 +81,7 @@ export class Plot {
   }
 }
 
-// The curve has gaps where there are no samples.
+// Splits the points into runs of consecutive samples, so that the curve has gaps where samples are missing.
 function contiguousRuns(points) {
   const runs = [];
   for (const point of points) {

@@ -137,7 +137,7 @@ export class Stack {
     close.focus();
   }
 
-  // The pause of each member arrives within a second or two.
+  // Shows how long the stack change paused each member. The members' reports arrive within a second or two.
   #pauses() {
     const change = this.#change;
     if (!change) {

@@ -45,7 +45,8 @@ export function list(names) {
   return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1)}`;
 }
 
-// The part of each name that tells it from the others, if one is longer than the room: x2x4q of orders-7d9f8b6c5-x2x4q.
+// Shortens the names if any is longer than 'room' characters. Each name keeps the part that distinguishes it from the
+// other names: orders-7d9f8b6c5-x2x4q becomes x2x4q.
 export function shortNames(names, room) {
   if (names.every((name) => name.length <= room)) {
     return names;
@@ -72,7 +73,7 @@ export const reason = (why) => REASONS[why] ?? why;
 
 export const stack = (of) => `${of.protocol} over ${of.transport}`;
 
-// The first line: whether the group is healthy, and how many more failures it can bear.
+// Returns the page's headline: whether the group is healthy, and how many more failures it tolerates.
 export function headline(group) {
   if (group.state === "JOINING") {
     return `${group.self} is looking for its group`;
@@ -83,7 +84,7 @@ export function headline(group) {
   if (group.state === "BLOCKED") {
     return `The group is blocked at ${group.self}`;
   }
-  // A member that does not answer is still in the view, but is one of these failures already.
+  // A member that does not respond is still in the view, but already counts as one of the tolerated failures.
   const spare = group.failureTolerance - group.members.filter(isAway).length;
   if (spare <= 0) {
     return `${alarm(group) ? "Degraded, and" : "Healthy, but"} can't bear a failure`;
@@ -91,7 +92,7 @@ export function headline(group) {
   return alarm(group) ? `Degraded, but can bear ${plural(spare, "more failure")}` : `Healthy, and can bear ${plural(spare, "failure")}`;
 }
 
-// The members and the stack.
+// Describes the group's members and its stack.
 function shape(group) {
   const members = group.members.length;
   const over = `over ${group.stack.transport}${group.security === "none" ? "" : `, ${group.security}`}`;
@@ -122,10 +123,11 @@ export function alarm(group) {
   return group.state !== "ACTIVE" || !group.healthy || group.why || group.rescueFiles?.length > 0 || group.members.some(isAway) ? "doubt" : "";
 }
 
-// The second line.
+// Returns the text below the headline.
 export const story = (group, events, now) => (group.state === "ACTIVE" ? `${shape(group)}. ` : "") + news(group, events, now);
 
-// Why the group is blocked or needs attention, else the last important event, or that there is none.
+// Returns why the group is blocked or needs attention. Otherwise it describes the last important event, or says that
+// there is none.
 function news(group, events, now) {
   if (group.why || group.state !== "ACTIVE") {
     return group.why && sentence(group.why);

@@ -34,7 +34,8 @@ class Jobs {
     };
   }
 
-  // Returns false if access is denied, since each further request would ask for a login again.
+  // Loads and shows the jobs. Returns false if access is denied, because each further request would prompt for a login
+  // again.
   async #load() {
     const pages = [];
     let answer;
@@ -48,7 +49,7 @@ class Jobs {
     }
     const jobs = why ? [] : [...pages[0].jobs, ...pages[1].jobs.reverse()];
     const rows = jobs.map(row);
-    // Otherwise, selected text would be lost.
+    // Replaces the rows only if they have changed, because replacing them clears the user's text selection.
     if (rows.length !== this.#body.rows.length || rows.some((each, i) => !each.isEqualNode(this.#body.rows[i]))) {
       this.#body.replaceChildren(...rows);
     }

@@ -3,7 +3,7 @@
 # all the command's processes. Otherwise this script kills those of its session.
 #
 #   arguments  DIRECTORY SCRATCH [HIDDEN-PATH...] -- PROGRAM...
-#   variables  CONSORT_START is the script for sh that prints 'started' and executes the program. It runs without privileges
+#   variables  CONSORT_START is a script for sh that prints 'started' and executes the program. It runs without privileges
 #   input      lines with a signal for all processes: STOP, CONT or TERM
 #   output     'started', and later 'exit CODE'. Without 'started', the command has not run
 #   errors     the output of the command, or why it can't start
@@ -17,7 +17,8 @@ while [ "$1" != -- ]; do
 done
 shift
 
-# Adds a line to the table of mounts. One call of 'mount' is much faster than one for each.
+# Prints one line of the mount table. One call of 'mount' for the whole table is much faster than one call for each
+# mount.
 plan() {
     local word
     for word; do
@@ -27,7 +28,8 @@ plan() {
     echo
 }
 
-# The new root has everything that the old one has. It adds paths that are the same on all members, so a checkpoint may contain them.
+# Prints the mounts of the job's root directory. The new root contains everything in the old root, plus paths that are
+# the same on all members, so that a checkpoint may refer to those paths.
 plan_root() {
     local path
     for path in /*; do
@@ -59,11 +61,12 @@ enter_root() {
         cd "$root" && mount -n --move . /
 }
 
-# Without capabilities, the command can neither undo the mounts nor look through this process.
+# Runs the command, and prints its exit code. In a PID namespace, the command gets no capabilities, so it can neither
+# undo the mounts nor reach hidden files through this process.
 run() {
     local wrapper=()
     [ $$ != 1 ] || wrapper=("$(PATH=$PATH:/usr/sbin:/sbin type -P chroot || echo chroot)" . setpriv --no-new-privs --bounding-set=-all --inh-caps=-all --ambient-caps=-all)
-    # The shell's own reports of killed processes would only confuse.
+    # Discards the shell's own messages about killed processes, which would only confuse the reader of the job's output.
     exec 3>&2 2>/dev/null
     trap : TERM
     # shellcheck disable=SC2016
@@ -71,7 +74,7 @@ run() {
     echo "exit $?"
 }
 
-# Succeeds if there was a process.
+# Sends a signal to all processes of the command. Succeeds if there was at least one such process.
 signal() {
     if [ $$ = 1 ]; then
         kill "-$1" -1
@@ -93,13 +96,13 @@ runner=$!
 set +m
 exec 2>/dev/null
 trap '' PIPE
-# A read that times out may have got a part of a line.
+# A read that times out may have received part of a line, so the parts are joined.
 while read -r -t 1 part || (($? > 128)); do
     request+=$part
     case $request in
         STOP | CONT | TERM) signal "$request"; request= ;;
     esac
-    # The command can kill the process that reports its exit.
+    # The command can kill the process that reports its exit code. In that case, report the exit here.
     [ -z "$runner" ] || kill -0 "$runner" || { echo 'exit 137'; runner=; }
 done
 while [ $$ != 1 ] && signal KILL; do
