@@ -51,7 +51,7 @@ class OutcomeTest {
     }
 
     @Test
-    void each_failure_becomes_an_exception_and_the_same_failure_again() {
+    void each_failure_outcome_converts_to_an_exception_and_back_without_loss() {
         for (Outcome.Failure<String> failure : FAILURES) {
             CompletableFuture<String> failed = ValueFuture.of(CompletableFuture.completedFuture(failure));
 
@@ -66,14 +66,14 @@ class OutcomeTest {
     }
 
     @Test
-    void other_exceptions_are_not_outcomes() {
+    void unrelated_exception_is_propagated_instead_of_converted_to_an_outcome() {
         CompletableFuture<Outcome<String>> outcome = Outcome.of(CompletableFuture.failedFuture(CAUSE));
 
         assertSame(CAUSE, assertThrows(CompletionException.class, outcome::join).getCause());
     }
 
     @Test
-    void only_busy_has_no_stack_trace() {
+    void not_executed_exception_omits_the_stack_trace_only_for_the_reason_busy() {
         for (Reason reason : Reason.values()) {
             assertEquals(
                     reason == Reason.BUSY,
@@ -83,7 +83,7 @@ class OutcomeTest {
     }
 
     @Test
-    void a_handler_gets_busy_without_a_wrapper() {
+    void handle_receives_the_busy_exception_without_a_completion_exception_wrapper() {
         source.complete(new Outcome.NotExecuted<>(Reason.BUSY, "full"));
 
         assertInstanceOf(
@@ -92,7 +92,7 @@ class OutcomeTest {
     }
 
     @Test
-    void a_retry_makes_sense_if_the_reason_is_temporary() {
+    void only_temporary_reasons_are_retryable() {
         assertEquals(
                 List.of(Reason.BUSY, Reason.BLOCKED, Reason.NOT_A_MEMBER),
                 Arrays.stream(Reason.values())
@@ -101,7 +101,7 @@ class OutcomeTest {
     }
 
     @Test
-    void a_model_learns_that_its_user_has_cancelled() {
+    void cancelling_the_future_of_the_caller_cancels_the_source_future_of_the_model() {
         assertTrue(view.cancel(false));
 
         assertTrue(view.isCancelled() && source.isCancelled());
@@ -109,7 +109,7 @@ class OutcomeTest {
     }
 
     @Test
-    void a_model_learns_that_its_user_has_timed_out() {
+    void timeout_of_the_future_of_the_caller_also_ends_the_source_future_of_the_model() {
         Throwable thrown = view.orTimeout(1, TimeUnit.NANOSECONDS)
                 .handle((value, failure) -> failure)
                 .join();
@@ -119,7 +119,7 @@ class OutcomeTest {
     }
 
     @Test
-    void a_user_who_cancels_too_late_has_the_result() {
+    void cancel_after_the_source_has_completed_fails_and_the_caller_gets_the_result() {
         // The stage that was added last runs first, before the view is updated.
         CompletableFuture<Boolean> hasResult = source.thenApply(granted -> !view.cancel(false) && view.isDone());
 
@@ -130,7 +130,7 @@ class OutcomeTest {
     }
 
     @Test
-    void a_stage_of_the_outcome_finds_the_request_done() {
+    void callback_on_the_outcome_sees_the_request_future_already_completed() {
         List<Predicate<CompletableFuture<String>>> checks = List.of(
                 CompletableFuture::isDone,
                 request -> "value".equals(request.getNow("absent")),
@@ -147,7 +147,7 @@ class OutcomeTest {
     }
 
     @Test
-    void a_stage_of_the_outcome_finds_the_request_failed() {
+    void callback_on_the_outcome_sees_the_request_future_already_failed() {
         CompletableFuture<Boolean> failed = Outcome.of(view).thenApply(outcome -> view.isCompletedExceptionally());
 
         source.complete(FAILURES.get(0));
@@ -156,7 +156,7 @@ class OutcomeTest {
     }
 
     @Test
-    void a_user_cannot_complete_a_request_without_the_model_knowing() {
+    void caller_cannot_complete_a_request_future_without_also_ending_its_source_future() {
         assertThrows(UnsupportedOperationException.class, () -> view.obtrudeValue("mine"));
         assertThrows(UnsupportedOperationException.class, () -> view.obtrudeException(CAUSE));
 

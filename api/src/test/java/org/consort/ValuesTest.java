@@ -19,7 +19,7 @@ class ValuesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "A.b_c-9", "0123456789012345678901234567890123456789012345678901234567890123"})
-    void names_of_allowed_characters_pass(String name) {
+    void names_with_only_allowed_characters_are_accepted(String name) {
         assertEquals(name, new MemberId(name, 1).name());
         assertEquals(name, NodeSettings.named(name).name());
         assertEquals(name, GroupSettings.named(name).name());
@@ -36,7 +36,7 @@ class ValuesTest {
                 "a\n",
                 "01234567890123456789012345678901234567890123456789012345678901234"
             })
-    void other_names_are_refused_with_the_rule(String name) {
+    void invalid_names_are_rejected_with_a_message_that_states_the_naming_rule(String name) {
         for (var call : List.<org.junit.jupiter.api.function.Executable>of(
                 () -> new MemberId(name, 1), () -> NodeSettings.named(name), () -> GroupSettings.named(name))) {
             String message = String.valueOf(
@@ -46,7 +46,7 @@ class ValuesTest {
     }
 
     @Test
-    void a_restarted_member_succeeds_its_earlier_incarnation_only() {
+    void member_id_is_the_successor_only_of_earlier_incarnations_with_the_same_name() {
         MemberId later = new MemberId("a", 2);
 
         assertTrue(later.succeeds(ID));
@@ -73,7 +73,7 @@ class ValuesTest {
     }
 
     @Test
-    void a_view_knows_ranks_identities_and_names() {
+    void view_looks_up_members_by_id_and_by_name_and_reports_their_ranks() {
         View view = view(member(4, "a", 1), member(7, "b", 3));
 
         assertEquals(0, view.rankOf(ID));
@@ -86,7 +86,7 @@ class ValuesTest {
     }
 
     @Test
-    void a_view_has_members_and_keeps_them() {
+    void view_copies_its_member_list_and_rejects_an_empty_list() {
         List<Member> members = new ArrayList<>(List.of(member(0, "a", 1)));
         View view = new View(1, 1, 1, View.Policy.MAJORITY, List.of(), 1, members);
 
@@ -108,7 +108,7 @@ class ValuesTest {
     }
 
     @Test
-    void one_subscriber_reading_a_message_does_not_move_another() {
+    void message_payload_is_read_only_and_has_a_separate_position_for_each_reader() {
         Message message = new Message(ID, Delivery.ATOMIC, new Receipt(1, 1), ByteBuffer.wrap(new byte[] {1, 2}));
 
         message.payload().get();
@@ -118,7 +118,7 @@ class ValuesTest {
     }
 
     @Test
-    void the_other_outcomes_throw_what_happened() {
+    void or_throw_on_a_failed_outcome_throws_an_exception_with_the_reason() {
         Outcome<Receipt> rejected =
                 new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "the queue is full; try again later");
         Outcome<Receipt> unknown = new Outcome.Unknown<>("the node left before an answer came");
@@ -128,7 +128,7 @@ class ValuesTest {
     }
 
     @Test
-    void group_settings_grow_by_copies() {
+    void group_settings_are_immutable_and_each_change_returns_a_copy() {
         GroupSettings plain = GroupSettings.named("orders");
         GroupSettings full = plain.seeds("a:1", "b:2")
                 .protocol("quorum")
@@ -148,7 +148,7 @@ class ValuesTest {
     }
 
     @Test
-    void node_settings_grow_by_copies() {
+    void node_settings_accumulate_transport_settings_and_properties() {
         NodeSettings settings = NodeSettings.named("a")
                 .with("tcp", "port", "7800")
                 .with("tcp", "bind", "127.0.0.1")
@@ -159,7 +159,7 @@ class ValuesTest {
     }
 
     @Test
-    void without_a_host_the_error_says_what_to_add() {
+    void starting_a_node_without_the_host_module_names_the_missing_dependencies() {
         String message =
                 String.valueOf(assertThrows(IllegalStateException.class, () -> Node.start(NodeSettings.named("a")))
                         .getMessage());

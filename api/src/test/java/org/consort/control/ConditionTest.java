@@ -17,7 +17,7 @@ class ConditionTest {
             new Member(0, new MemberId("node-1", 1), Map.of(), Map.of("role", "worker", "zone", "eu west"));
 
     @Test
-    void and_binds_closer_than_or_and_not_closer_than_both() {
+    void operator_precedence_is_not_then_and_then_or() {
         assertTrue(holds("role=worker or role=spare and zone=us"));
         assertFalse(holds("(role=worker or role=spare) and zone=us"));
         assertTrue(holds("not zone=us and role=worker"));
@@ -25,7 +25,7 @@ class ConditionTest {
     }
 
     @Test
-    void asks_for_a_property_a_value_or_the_name() {
+    void condition_can_test_the_presence_or_value_of_a_property_or_the_member_name() {
         assertTrue(holds("role"));
         assertFalse(holds("rack"));
         assertFalse(holds("rack=''"));
@@ -35,7 +35,7 @@ class ConditionTest {
     }
 
     @Test
-    void its_text_reads_as_the_same_condition() {
+    void to_string_of_a_condition_parses_back_to_an_equal_condition() {
         for (String text : new String[] {"a", "not not a=b", "a and (b or 'it''s'='or') and not (c or d=1)"}) {
             Condition condition = Condition.parse(text);
             assertEquals(condition, Condition.parse(condition.toString()));
@@ -43,14 +43,14 @@ class ConditionTest {
     }
 
     @Test
-    void says_where_it_stops_making_sense() {
+    void parse_error_reports_the_position_and_the_expected_tokens() {
         String why = assertThrows(IllegalArgumentException.class, () -> Condition.parse("role=worker zone=eu"))
                 .toString();
         assertTrue(why.contains("expected 'and', 'or' or the end at character 13"), why);
     }
 
     @Test
-    void any_text_is_a_condition_or_refused() {
+    void random_text_either_parses_and_round_trips_or_is_rejected() {
         Random random = new Random(5);
         String[] parts = {"(", ")", "not ", "and ", "or ", "a", "=", "'", " "};
         for (int i = 0; i < 5000; i++) {

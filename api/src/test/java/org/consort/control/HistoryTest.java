@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 class HistoryTest {
 
     @Test
-    void same_heads_are_the_same_history() {
+    void histories_with_equal_heads_compare_as_the_same() {
         assertInstanceOf(Comparison.Same.class, history("abc", 0).compare(history("abc", 2)));
         assertInstanceOf(Comparison.Same.class, history("", 0).compare(history("", 0)));
     }
 
     @Test
-    void one_may_continue_the_other() {
+    void history_that_extends_another_is_ahead_and_its_prefix_is_behind() {
         assertEquals(new Comparison.Ahead(2), history("abc", 0).compare(history("a", 0)));
         assertEquals(new Comparison.Behind(2), history("a", 0).compare(history("abc", 0)));
         assertEquals(new Comparison.Ahead(3), history("abc", 0).compare(history("", 0)));
@@ -40,7 +40,7 @@ class HistoryTest {
     }
 
     @Test
-    void a_divergence_older_than_what_is_kept_says_that_it_may_have_begun_before() {
+    void divergence_before_the_oldest_retained_record_is_not_reported_as_the_first_difference() {
         Comparison comparison = history("abcdef", 3).compare(history("xyzuvw", 0));
 
         Comparison.Diverged diverged = assertInstanceOf(Comparison.Diverged.class, comparison);
@@ -49,7 +49,7 @@ class HistoryTest {
     }
 
     @Test
-    void what_is_kept_no_longer_is_unknown() {
+    void comparison_is_unknown_if_the_overlapping_records_are_no_longer_retained() {
         assertInstanceOf(Comparison.Unknown.class, history("abcdef", 5).compare(history("abc", 0)));
     }
 

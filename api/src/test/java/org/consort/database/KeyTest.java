@@ -17,7 +17,7 @@ class KeyTest {
     }
 
     @Test
-    void the_next_key_is_greater_also_behind_the_longest() {
+    void next_key_is_greater_even_for_a_key_of_maximum_length() {
         assertTrue(Key.of("a").next().compareTo(Key.of("a")) > 0);
         assertTrue(Key.of("a").next().compareTo(Key.of("aa")) < 0);
         assertEquals(longest('b'), longest('a').next());
@@ -35,7 +35,7 @@ class KeyTest {
     }
 
     @Test
-    void a_prefix_has_all_keys_that_begin_so_and_no_others() {
+    void prefix_range_contains_exactly_the_keys_that_start_with_the_prefix() {
         KeyRange range = KeyRange.prefix("a");
         assertTrue(range.contains(Key.of("a")) && range.contains(Key.of("az")));
         assertFalse(range.contains(Key.of("b")) || range.contains(Key.of("A")));

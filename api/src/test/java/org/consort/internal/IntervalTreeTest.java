@@ -39,7 +39,7 @@ class IntervalTreeTest {
     }
 
     @Test
-    void finds_what_a_search_of_all_finds() {
+    void find_returns_the_same_intervals_as_a_linear_search() {
         Random random = new Random(5);
         List<Interval> all = new ArrayList<>();
         List<Registration> registrations = new ArrayList<>();
@@ -73,7 +73,7 @@ class IntervalTreeTest {
     }
 
     @Test
-    void a_search_and_a_change_take_time_for_what_they_concern() {
+    void find_add_and_remove_need_few_comparisons_in_a_large_tree() {
         List<Registration> registrations = IntStream.range(0, MANY)
                 .mapToObj(i -> tree.add(i, i + 1, new Interval(i, i + 1, i)))
                 .toList();

@@ -17,7 +17,8 @@ class PrivateFileTest {
         "rw-rw----, true, defaultMode",
         "r------w-, true, defaultMode"
     })
-    void only_a_provided_file_may_be_readable_by_its_group(String permissions, boolean isProvided, String expected) {
+    void secret_file_may_be_group_readable_only_on_a_read_only_mount_or_if_owned_by_root(
+            String permissions, boolean isProvided, String expected) {
         String advice = PrivateFile.howToProtect(Path.of("secret"), permissions, isProvided)
                 .orElse("accepted");
         assertTrue(advice.contains(expected), advice);

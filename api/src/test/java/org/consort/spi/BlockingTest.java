@@ -42,7 +42,7 @@ class BlockingTest {
     }
 
     @Test
-    void a_worker_waits_even_if_its_pool_cannot_replace_it() throws Exception {
+    void fork_join_worker_can_wait_even_if_its_pool_cannot_start_a_spare_thread() throws Exception {
         ForkJoinPool pool = new ForkJoinPool(
                 1, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, false, 1, 1, 1, null, 1, TimeUnit.SECONDS);
         FutureTask<Boolean> wait = new FutureTask<>(() -> Blocking.await(new CompletableFuture<>(), 1_000));
@@ -65,7 +65,7 @@ class BlockingTest {
     }
 
     @Test
-    void a_wait_that_ends_early_leaves_nothing_behind() {
+    void timed_out_or_interrupted_wait_leaves_no_dependent_stage_on_the_future() {
         CompletableFuture<Void> never = new CallbackFuture<>();
         assertThrows(TimeoutException.class, () -> never.get(1, TimeUnit.NANOSECONDS));
         Thread.currentThread().interrupt();

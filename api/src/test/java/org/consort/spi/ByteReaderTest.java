@@ -22,7 +22,7 @@ class ByteReaderTest {
             new Member(7, new MemberId("ada", -3), Map.of("tcp", "10.0.0.1:7800"), Map.of("rack", "ä"));
 
     @Test
-    void reads_what_a_frame_was_filled_with() {
+    void reads_back_the_fields_written_to_a_frame() {
         Frame frame = new Frame().putByte(200).putInt(-5).putLong(1L << 59).putInt(3);
         frame.putCopy(ByteBuffer.wrap(new byte[] {1, 2, 3}));
         MemberCodec.write(frame, List.of(MEMBER));
@@ -38,7 +38,7 @@ class ByteReaderTest {
     }
 
     @Test
-    void reads_what_a_writer_wrote_while_it_grew() {
+    void reads_back_the_values_written_by_a_byte_writer_that_had_to_grow() {
         ByteWriter out = new ByteWriter(0).putFlag(true).putShort(65_535).putDouble(-0.0);
         out.putText("\ufffdä").putId(MEMBER.id()).putTexts(MEMBER.properties());
         out.putList(List.of(1L, 2L), ByteWriter::putLong).putBytes(ByteBuffer.wrap(new byte[] {1, 2, 3}, 1, 2));
@@ -68,7 +68,7 @@ class ByteReaderTest {
     }
 
     @Test
-    void stops_at_the_end_of_its_range_and_not_at_that_of_the_slab() {
+    void reader_stops_at_the_end_of_its_range_even_if_the_slab_is_longer() {
         Slab slab = Slab.of(ByteBuffer.allocate(16));
         ByteReader in = new ByteReader(slab, 4, 6);
         assertEquals(0, in.getInt());
@@ -80,7 +80,7 @@ class ByteReaderTest {
     }
 
     @Test
-    void has_a_copy_read_ahead_and_stays_where_it_is() {
+    void reading_from_a_copy_does_not_advance_the_original_reader() {
         ByteReader in = ByteReader.of(new byte[8]);
         in.getInt();
         ByteReader ahead = in.copy();
@@ -90,7 +90,7 @@ class ByteReaderTest {
     }
 
     @Test
-    void refuses_what_is_out_of_range() {
+    void out_of_range_or_malformed_values_are_rejected() {
         refuses(new Frame().putByte(2), ByteReader::getFlag);
         refuses(new Frame().putLong(-1), ByteReader::getCounter);
         refuses(new Frame().putLong(ByteReader.COUNTER_LIMIT), ByteReader::getCounter);
@@ -111,7 +111,7 @@ class ByteReaderTest {
     }
 
     @Test
-    void survives_any_bytes_in_place_of_members() {
+    void corrupt_member_list_either_decodes_or_throws_malformed_exception() {
         Frame frame = new Frame();
         MemberCodec.write(frame, List.of(MEMBER, MEMBER));
         byte[] good = bytesOf(frame);

@@ -25,7 +25,7 @@ class FrameTest {
     }
 
     @Test
-    void ranges_stand_between_the_fields_that_were_put_around_them() {
+    void slab_ranges_and_fields_are_written_in_the_order_in_which_they_were_added() {
         Frame frame = new Frame()
                 .putByte(1)
                 .putRange(slab, 1, 2)
@@ -38,7 +38,7 @@ class FrameTest {
     }
 
     @Test
-    void a_transport_can_gather_the_parts_without_writing() {
+    void frame_exposes_its_fields_and_ranges_for_a_gathering_write() {
         Frame frame = new Frame().putInt(7).putRange(slab, 1, 2).putByte(9);
 
         assertEquals(1, frame.ranges());
@@ -52,14 +52,14 @@ class FrameTest {
     }
 
     @Test
-    void a_frame_does_not_hold_its_slabs() {
+    void frame_does_not_change_the_reference_count_of_its_slabs() {
         new Frame().putRange(slab, 0, 6).clear();
 
         assertEquals(1, slab.holders());
     }
 
     @Test
-    void grows_beyond_any_number_of_fields_and_ranges() {
+    void frame_grows_to_hold_thousands_of_fields_and_ranges() {
         Frame frame = new Frame();
         for (int i = 0; i < 5_000; i++) {
             frame.putByte(i).putRange(slab, i % 6, 1);
@@ -75,7 +75,7 @@ class FrameTest {
     }
 
     @Test
-    void a_copy_is_taken_at_once_and_leaves_the_source_alone() {
+    void put_copy_copies_immediately_and_does_not_move_the_position_of_the_source() {
         ByteBuffer source = ByteBuffer.wrap(new byte[] {1, 2, 3}).position(1);
 
         Frame frame = new Frame().putCopy(source);
@@ -86,14 +86,14 @@ class FrameTest {
     }
 
     @Test
-    void a_copy_larger_than_the_first_memory_fits() {
+    void put_copy_grows_the_frame_beyond_its_initial_capacity() {
         Frame frame = new Frame().putByte(1).putCopy(ByteBuffer.allocate(100_000));
 
         assertEquals(100_001, bytes(frame).length);
     }
 
     @Test
-    void a_field_can_be_filled_in_later_where_ranges_were_put_before_it() {
+    void field_that_follows_a_slab_range_can_be_overwritten_later_by_its_position() {
         Frame frame = new Frame().putRange(slab, 0, 3);
         int at = frame.fieldPosition();
         frame.putInt(0).putByte(5).setInt(at, 42);
@@ -114,7 +114,7 @@ class FrameTest {
     }
 
     @Test
-    void refuses_ranges_outside_the_slab_and_stays_as_it_was() {
+    void range_outside_the_slab_is_rejected_and_leaves_the_frame_unchanged() {
         Frame frame = new Frame().putByte(1);
 
         assertThrows(IndexOutOfBoundsException.class, () -> frame.putRange(slab, 4, 3));

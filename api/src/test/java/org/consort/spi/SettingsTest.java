@@ -19,38 +19,38 @@ class SettingsTest {
     private static final List<String> KNOWN = List.of("window.bytes", "heartbeat.ms", "policy");
 
     @Test
-    void known_names_pass() {
+    void known_setting_names_are_accepted() {
         Settings settings = settings("policy", "static");
 
         assertSame(settings, settings.allow(KNOWN));
     }
 
     @Test
-    void an_unknown_name_is_answered_with_the_nearest_known_one() {
+    void unknown_setting_is_rejected_with_the_closest_known_name() {
         assertRefused(
                 () -> settings("hartbeat.ms", "1").allow(KNOWN), "group orders", "'hartbeat.ms'", "'heartbeat.ms'");
     }
 
     /** Some editors write one. It looks like a part of the first name. */
     @Test
-    void a_byte_order_mark_is_named() {
+    void error_for_a_name_with_a_byte_order_mark_mentions_the_mark() {
         assertRefused(() -> settings("\u00ef\u00bb\u00bfpolicy", "static").allow(KNOWN), "byte order mark");
     }
 
     @Test
-    void all_unknown_names_are_told_at_once() {
+    void one_error_lists_all_unknown_settings() {
         Settings settings = new Settings("group orders", Map.of("polcy", "1", "windw.bytes", "2"));
 
         assertRefused(() -> settings.allow(KNOWN), "'polcy'", "'policy'", "'windw.bytes'", "'window.bytes'");
     }
 
     @Test
-    void where_nothing_can_be_set_every_name_is_refused() {
+    void every_setting_is_rejected_if_no_settings_are_allowed() {
         assertRefused(() -> settings("a", "b").allow(List.of()), "'a'", "'none'");
     }
 
     @Test
-    void numbers_are_read_with_their_range() {
+    void numbers_within_the_range_are_parsed_and_a_missing_number_gets_the_default() {
         assertEquals(5, settings("n", "5").number("n", 1, 0, 9));
         assertEquals(0, settings("n", " 0 ").number("n", 1, 0, 9));
         assertEquals(9, settings("n", "9").number("n", 1, 0, 9));
@@ -59,7 +59,7 @@ class SettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-1", "10", "", "five", "5.0", "99999999999999999999"})
-    void other_numbers_are_refused_with_the_range(String value) {
+    void invalid_or_out_of_range_numbers_are_rejected_with_the_allowed_range(String value) {
         assertRefused(() -> settings("n", value).number("n", 1, 0, 9), "'n'", "'" + value + "'", "from 0 to 9");
     }
 
@@ -82,7 +82,7 @@ class SettingsTest {
     }
 
     @Test
-    void settings_under_a_prefix_lose_it() {
+    void under_selects_the_settings_with_a_prefix_and_strips_the_prefix() {
         Settings all = new Settings("group orders", Map.of("ring.window", "3", "ringer", "1", "heartbeat.ms", "2"));
 
         Settings ring = all.under("ring");
@@ -92,7 +92,7 @@ class SettingsTest {
     }
 
     @Test
-    void later_changes_of_the_source_do_not_show() {
+    void later_changes_to_the_source_map_do_not_affect_the_settings() {
         Map<String, String> source = new HashMap<>(Map.of("a", "1"));
         Settings settings = new Settings("x", source);
 

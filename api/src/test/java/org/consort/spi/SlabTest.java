@@ -15,7 +15,7 @@ class SlabTest {
     private final List<ByteBuffer> freed = new ArrayList<>();
 
     @Test
-    void is_freed_once_when_the_last_holder_lets_go() {
+    void slab_is_freed_exactly_once_when_its_last_reference_is_released() {
         ByteBuffer memory = ByteBuffer.allocate(8);
         Slab slab = Slab.of(memory, freed::add);
 
@@ -41,7 +41,7 @@ class SlabTest {
     }
 
     @Test
-    void counts_its_holders() {
+    void retain_and_release_change_the_reference_count() {
         Slab slab = Slab.of(ByteBuffer.allocate(0));
 
         assertEquals(1, slab.holders());
@@ -51,7 +51,7 @@ class SlabTest {
     }
 
     @Test
-    void a_slice_has_a_position_of_its_own_and_the_byte_order_of_frames() {
+    void slice_has_an_independent_position_and_is_little_endian() {
         Slab slab = Slab.of(ByteBuffer.allocate(16));
         slab.bytes().putInt(4, 0x01020304);
 
@@ -65,7 +65,7 @@ class SlabTest {
     }
 
     @Test
-    void a_slice_stays_within_the_memory() {
+    void slice_outside_the_slab_is_rejected() {
         Slab slab = Slab.of(ByteBuffer.allocate(16));
 
         assertThrows(IndexOutOfBoundsException.class, () -> slab.slice(8, 9));
@@ -73,7 +73,7 @@ class SlabTest {
     }
 
     @Test
-    void a_copy_takes_what_remains_and_leaves_the_source_alone() {
+    void copy_of_copies_the_remaining_bytes_and_does_not_move_the_position_of_the_source() {
         ByteBuffer source = ByteBuffer.wrap(new byte[] {1, 2, 3, 4}).position(1).limit(3);
 
         Slab copy = Slab.copyOf(source);

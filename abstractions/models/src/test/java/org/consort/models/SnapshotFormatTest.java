@@ -38,7 +38,7 @@ class SnapshotFormatTest {
     }
 
     @Test
-    void another_format_and_a_part_above_its_limit_are_refused() throws IOException {
+    void snapshot_with_another_format_version_or_an_oversized_part_is_rejected() throws IOException {
         byte[] snapshot = write(new byte[3]);
         assertThrows(IOException.class, () -> read(new SnapshotFormat("test", 8), snapshot, 3));
         assertThrows(IOException.class, () -> read(FORMAT, snapshot, 2));

@@ -47,7 +47,7 @@ class AsyncWritesTest {
     private DistributedMap<String, Integer> map;
 
     @BeforeEach
-    void use_the_member() {
+    void set_up() {
         group = consort.group("a");
         database = group.get(Database.class);
         map = DistributedMap.of(group, "m", String.class, Integer.class);
@@ -96,7 +96,7 @@ class AsyncWritesTest {
     }
 
     @Test
-    void waiting_writes_share_an_entry_of_the_log() {
+    void queued_writes_are_batched_into_one_log_entry() {
         var gate = holdBackWrites();
         var futures =
                 IntStream.range(0, 100).mapToObj(i -> map.putAsync("k" + i, i)).toList();
@@ -113,7 +113,7 @@ class AsyncWritesTest {
     }
 
     @Test
-    void writes_that_wait_for_a_turn_keep_their_order_and_do_not_delay_other_keys() throws Exception {
+    void writes_to_a_key_reserved_by_a_transaction_stay_in_order_and_do_not_delay_other_keys() throws Exception {
         map.put("k", 0);
         LockHandle turn = ExtendedDatabase.of(database)
                 .acquireTurn(LockRequest.exclusive("map.m", Key.of("k")))
@@ -135,7 +135,7 @@ class AsyncWritesTest {
     }
 
     @Test
-    void each_addition_gets_its_own_result_and_an_overflow_fails_alone() {
+    void each_batched_addition_gets_its_own_result_and_an_overflow_fails_only_that_addition() {
         DistributedCounter counter = DistributedCounter.of(group, "n");
         counter.setAsync(10);
         List<CompletableFuture<Long>> futures = new ArrayList<>();
@@ -151,7 +151,7 @@ class AsyncWritesTest {
     }
 
     @Test
-    void each_write_keeps_the_fence_the_time_to_live_and_the_key_type_of_its_view() {
+    void each_batched_write_keeps_the_fence_time_to_live_and_key_type_of_its_map_view() {
         DistributedLock lock = DistributedLock.of(group, "x");
         lock.lock();
         map.put("kept", 0);
@@ -171,7 +171,7 @@ class AsyncWritesTest {
     }
 
     @Test
-    void a_stage_may_wait_for_a_later_write_of_the_same_batch() {
+    void completion_callback_can_wait_for_a_later_write_of_the_same_batch() {
         var gate = holdBackWrites();
         var futures =
                 IntStream.range(0, 16).mapToObj(i -> map.putAsync("k" + i, i)).toList();
@@ -186,7 +186,7 @@ class AsyncWritesTest {
     }
 
     @Test
-    void when_the_queues_are_full_a_thread_waits_and_a_callback_gets_busy() {
+    void full_write_queue_blocks_a_normal_thread_and_rejects_a_group_callback_as_busy() {
         var large = DistributedMap.of(group, "m", String.class, byte[].class);
         byte[] value = new byte[AsyncWrites.LIMIT_BYTES / 16];
         var gate = holdBackWrites();

@@ -52,7 +52,7 @@ class BulkWritesTest {
     private DistributedMap<String, Integer> map;
 
     @BeforeEach
-    void use_the_member() {
+    void set_up() {
         group = consort.group("a");
         database = group.get(Database.class);
         map = DistributedMap.of(group, "m", String.class, Integer.class);
@@ -120,7 +120,7 @@ class BulkWritesTest {
     }
 
     @Test
-    void put_all_and_delete_respect_the_time_to_live_and_the_fence_of_a_view() {
+    void put_all_and_delete_respect_the_time_to_live_and_the_fence_of_a_map_view() {
         DistributedLock lock = DistributedLock.of(group, "x");
         lock.lock();
         DistributedMap<String, Integer> fenced = map.fencedBy(lock.grant());
@@ -138,7 +138,7 @@ class BulkWritesTest {
     }
 
     @Test
-    void a_rejected_put_all_says_how_many_entries_it_has_written() {
+    void rejected_put_all_reports_how_many_entries_it_has_written() {
         database.create("map.m", 1_000).join();
 
         RejectedException full = assertThrows(RejectedException.class, () -> map.putAll(entries(100)));
@@ -149,7 +149,7 @@ class BulkWritesTest {
     }
 
     @Test
-    void a_put_all_that_has_written_a_batch_is_not_reported_as_not_executed() {
+    void put_all_that_fails_after_writing_a_batch_has_an_unknown_outcome() {
         Map<String, Integer> stopsTheNode = new AbstractMap<>() {
             @Override
             public Set<Entry<String, Integer>> entrySet() {
@@ -177,7 +177,7 @@ class BulkWritesTest {
     }
 
     @Test
-    void put_all_waits_for_the_turn_of_a_key() {
+    void put_all_waits_for_a_key_that_a_transaction_has_reserved() {
         map.put("10005", -1);
         LockHandle turn = ExtendedDatabase.of(database)
                 .acquireTurn(LockRequest.exclusive("map.m", Key.of("10005")))
@@ -193,7 +193,7 @@ class BulkWritesTest {
     }
 
     @Test
-    void a_deleted_map_has_no_table_and_its_listener_misses_nothing() throws InterruptedException {
+    void deleting_a_map_drops_its_table_and_its_listener_misses_no_event() throws InterruptedException {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
         map.listen(new DistributedMap.Listener<>() {
             @Override
@@ -219,7 +219,7 @@ class BulkWritesTest {
     }
 
     @Test
-    void a_deleted_queue_loses_all_items_and_its_workers_get_later_items() throws InterruptedException {
+    void deleting_a_queue_removes_all_items_and_waiting_workers_receive_later_items() throws InterruptedException {
         WorkQueue<Integer> queue = WorkQueue.of(group, "q", Integer.class);
         WorkQueue<Integer> other = WorkQueue.of(group, "qq", Integer.class);
         other.add(0);
@@ -243,7 +243,7 @@ class BulkWritesTest {
     }
 
     @Test
-    void a_deleted_topic_has_no_row_and_keeps_its_subscribers() throws InterruptedException {
+    void deleting_a_topic_removes_its_row_but_keeps_its_subscribers() throws InterruptedException {
         BlockingQueue<Integer> received = new LinkedBlockingQueue<>();
         Topic<Integer> topic = Topic.of(group, "t", Integer.class);
         topic.subscribe(received::add);

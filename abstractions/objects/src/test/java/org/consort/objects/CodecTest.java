@@ -21,7 +21,7 @@ class CodecTest {
     }
 
     @Test
-    void lists_and_sealed_interfaces_are_values_and_keys() {
+    void lists_and_sealed_interfaces_can_be_encoded_as_values_and_as_keys() {
         List<Event> events = List.of(new Opened("ann"), new Closed());
 
         assertEquals(new Closed(), roundTrip(Codec.of(Event.class), new Closed()));
@@ -30,7 +30,7 @@ class CodecTest {
     }
 
     @Test
-    void the_elements_of_a_list_may_gain_components_but_keep_their_type() {
+    void list_elements_may_gain_record_components_but_cannot_change_their_type() {
         record Wider(String owner, Optional<String> note) {}
         byte[] opened = Codec.listOf(Opened.class).encode(List.of(new Opened("ann")));
         byte[] numbers = Codec.listOf(long.class).encode(List.of(1L));
@@ -44,7 +44,7 @@ class CodecTest {
     }
 
     @Test
-    void a_list_without_an_element_type_is_refused_with_advice() {
+    void raw_list_type_is_rejected_with_a_hint_to_use_list_of() {
         assertTrue(assertThrows(IllegalArgumentException.class, () -> Codec.of(List.class))
                 .toString()
                 .contains("Codec.listOf"));

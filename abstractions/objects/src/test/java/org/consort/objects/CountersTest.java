@@ -51,7 +51,7 @@ class CountersTest {
     }
 
     @Test
-    void a_node_that_is_still_joining_waits_and_one_that_has_left_fails() {
+    void call_waits_on_a_node_that_is_still_joining_and_fails_on_a_node_that_has_left() {
         DistributedCounter counter = DistributedCounter.of(consort.start("d"), "n");
         assertEquals(1, counter.incrementAndGet());
         consort.stop("d");
@@ -59,7 +59,7 @@ class CountersTest {
     }
 
     @Test
-    void a_million_ids_are_unique_and_need_few_entries() {
+    void a_million_generated_ids_are_unique_and_need_few_log_entries() {
         long before = consort.group("a").readPoint().join().index();
         List<long[]> ids = Caller.onAll(consort.groups(), 2, group -> {
             IdGenerator generator = IdGenerator.of(group, "n");
@@ -100,7 +100,7 @@ class CountersTest {
     }
 
     @Test
-    void names_are_checked() {
+    void invalid_counter_names_are_rejected() {
         for (String name : List.of("", "a\0b", "x".repeat(257), "\ud800")) {
             assertThrows(IllegalArgumentException.class, () -> DistributedCounter.of(consort.group("a"), name));
         }

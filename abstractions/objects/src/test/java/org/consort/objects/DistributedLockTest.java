@@ -78,7 +78,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void threads_of_all_members_exclude_each_other_and_tokens_grow() {
+    void lock_is_mutually_exclusive_across_members_and_fencing_tokens_increase() {
         AtomicLong lastToken = new AtomicLong();
         Caller.onAll(consort.groups(), 3, group -> () -> {
             DistributedLock lock = DistributedLock.of(group, "x");
@@ -96,7 +96,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void it_is_reentrant_across_objects_and_belongs_to_its_thread() {
+    void lock_is_reentrant_across_instances_and_owned_by_the_locking_thread() {
         lock("a").lock();
         long token = lock("a").fencingToken();
         assertTrue(lock("a").tryLock());
@@ -114,7 +114,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_timeout_that_is_shorter_than_a_round_trip_gets_a_free_lock() throws InterruptedException {
+    void try_lock_acquires_a_free_lock_even_with_a_timeout_shorter_than_a_round_trip() throws InterruptedException {
         assertTrue(lock("a").tryLock(1, TimeUnit.NANOSECONDS));
         assertFalse(lock("b").tryLock(Long.MIN_VALUE, TimeUnit.DAYS));
     }
@@ -135,7 +135,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void lock_and_unlock_keep_an_interrupt_for_later() {
+    void lock_and_unlock_preserve_the_interrupt_flag() {
         Thread.currentThread().interrupt();
         lock("a").lock();
         lock("a").unlock();
@@ -143,7 +143,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void waiters_get_it_in_order_when_the_holder_crashes() {
+    void waiters_acquire_the_lock_in_order_when_the_holder_crashes() {
         DistributedLock held = lock("a");
         held.lock();
         Caller<Long> first = lockAndUnlock("c");
@@ -161,7 +161,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_paused_holder_is_told_and_its_writes_are_rejected() throws InterruptedException {
+    void paused_holder_is_notified_of_the_lost_lock_and_its_fenced_writes_are_rejected() throws InterruptedException {
         DistributedLock held = lock("a");
         held.lock();
         held.lock();
@@ -199,7 +199,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void the_group_rejects_a_fenced_write_that_was_on_its_way_when_the_lock_was_released() {
+    void group_rejects_a_fenced_write_before_the_holder_learns_that_the_lock_was_released() {
         DistributedLock held = lock("a");
         held.lock();
         DistributedMap<String, String> fenced = map("c").fencedBy(held.grant());
@@ -223,7 +223,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_blocked_listener_costs_no_lock_and_hides_no_release() {
+    void blocked_group_listener_neither_expires_a_grant_nor_hides_its_release() {
         DistributedLock held = lock("a");
         held.lock();
         Grant grant = held.grant();
@@ -250,7 +250,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_holder_keeps_it_across_a_stack_change() {
+    void holder_keeps_the_lock_across_a_stack_change() {
         lock("b").lock();
         Caller<Long> waiter = lockAndUnlock("c");
         Caller.awaitLocks(consort.group("a"), 2);
@@ -266,7 +266,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_holder_keeps_it_for_longer_than_a_grant_while_another_member_hangs() {
+    void holder_keeps_the_lock_while_another_member_hangs_and_is_excluded() {
         lock("b").lock();
         consort.pause("a");
         consort.awaitView("b", "c");
@@ -275,7 +275,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_member_that_gave_up_without_being_excluded_releases_it() throws InterruptedException {
+    void holder_that_considers_the_lock_lost_releases_it_even_without_being_excluded() throws InterruptedException {
         lock("a").lock();
         BlockingQueue<String> losses = new LinkedBlockingQueue<>();
         lock("a").grant().onLost(losses::add);
@@ -288,7 +288,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_waiter_whose_member_is_excluded_gets_it_after_the_rejoin() {
+    void waiter_whose_member_is_excluded_acquires_the_lock_after_the_rejoin() {
         lock("a").lock();
         Caller<Long> waiter = lockAndUnlock("c");
         Caller.awaitLocks(consort.group("a"), 2);
@@ -301,7 +301,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_callback_of_the_group_is_refused_before_anything_is_sent() {
+    void locking_from_a_group_callback_is_rejected_before_anything_is_sent() {
         DistributedLock lock = lock("a");
         CompletableFuture<Void> called = new CompletableFuture<>();
         CompletableFuture<Void> locked = called.thenRun(lock::lock);
@@ -318,7 +318,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void readers_share_it_and_a_waiting_writer_goes_before_later_readers() {
+    void readers_share_the_lock_and_a_waiting_writer_precedes_later_readers() {
         pair("a").readLock().lock();
         assertTrue(isFree(pair("b").readLock()));
         assertThrows(IllegalStateException.class, pair("a").writeLock()::lock);
@@ -343,7 +343,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_waiting_thread_keeps_its_place_when_an_earlier_thread_of_its_node_gives_up() {
+    void waiter_keeps_its_queue_position_when_an_earlier_waiter_on_its_node_is_interrupted() {
         lock("a").lock();
         List<Caller<Long>> waiters = new ArrayList<>();
         for (String member : List.of("b", "b", "c")) {
@@ -359,7 +359,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void hundreds_of_local_readers_wait_in_the_group_and_the_others_on_their_node() {
+    void readers_beyond_the_request_limit_of_a_node_wait_locally_and_all_get_the_lock() {
         int inGroup = LockQueues.NODE_REQUESTS / 2;
         Phaser allHold = new Phaser(inGroup + 4);
         Lock readLock = pair("b").readLock();
@@ -381,7 +381,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void try_lock_gets_a_free_lock_although_other_local_threads_have_all_requests() {
+    void try_lock_acquires_a_free_lock_even_if_the_request_limit_of_the_node_is_reached() {
         Session session = Session.of(consort.group("a"));
         for (int i = 0; i < LockQueues.NODE_REQUESTS; i++) {
             session.lockQueues().add(Key.of("x"), new CompletableFuture<>());
@@ -399,7 +399,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void tasks_that_a_holder_starts_in_the_common_pool_do_not_enter_as_the_holder() {
+    void common_pool_tasks_started_by_the_holder_do_not_reenter_the_lock_as_the_holder() {
         DistributedLock lock = lock("a");
         Set<Long> tokens = ConcurrentHashMap.newKeySet();
         lock.lock();

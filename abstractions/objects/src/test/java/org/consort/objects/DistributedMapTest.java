@@ -52,7 +52,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void a_function_may_change_the_old_value() {
+    void compute_function_may_mutate_and_return_the_old_value() {
         Map<String, byte[]> map = DistributedMap.of(consort.group("a"), "b", String.class, byte[].class);
         map.put("k", new byte[1]);
         map.compute("k", (key, old) -> {
@@ -63,14 +63,14 @@ class DistributedMapTest {
     }
 
     @Test
-    void remove_if_spares_a_value_that_was_replaced_after_it_was_tested() {
+    void remove_if_keeps_a_value_that_was_replaced_after_the_predicate_tested_it() {
         map("a").put("k", 1L);
         assertFalse(map("a").values().removeIf(value -> map("b").put("k", 2L) != null));
         assertEquals(2, map("a").get("k"));
     }
 
     @Test
-    void reads_work_without_the_group() {
+    void local_reads_work_while_the_member_is_cut_off_from_the_group() {
         map("c").put("k", 1L);
         consort.pause("c");
         assertEquals(Map.of("k", 1L), map("c"));
@@ -133,7 +133,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void a_value_of_another_type_is_reported_with_its_key_and_can_be_replaced() {
+    void put_over_a_value_of_another_type_succeeds_but_throws_an_error_that_names_the_key() {
         map("a").put("k", 1L);
         Map<String, Point> points = DistributedMap.of(consort.group("a"), "m", String.class, Point.class);
         Point point = new Point(1, List.of());
@@ -144,7 +144,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void a_slow_function_gets_its_turn_beside_fast_writers_and_stays_on_its_thread() {
+    void slow_compute_is_not_starved_by_fast_writers_and_runs_on_the_calling_thread() {
         var slow = DistributedMap.of(consort.group("a"), "totals", String.class, Long.class);
         var fast = DistributedMap.of(consort.group("b"), "totals", String.class, Long.class);
         Thread caller = Thread.currentThread();
@@ -170,7 +170,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void a_changed_record_is_read_correctly_or_refused_by_name() {
+    void reordered_record_components_are_read_by_name_and_renamed_components_are_rejected() {
         record Old(String from, String to) {}
         record Reordered(String to, String from) {}
         record Renamed(String payee, String payer) {}
@@ -204,7 +204,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void records_gain_and_lose_components_and_conditions_compare_values() {
+    void records_may_gain_or_lose_components_and_conditional_writes_compare_decoded_values() {
         var before = DistributedMap.of(consort.group("a"), "c", String.class, V1.Cart.class);
         var after = DistributedMap.of(consort.group("a"), "c", String.class, V2.Cart.class);
         before.put("k", new V1.Cart("ann", 1, List.of(new V1.Line("tea"))));
@@ -220,7 +220,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void a_value_that_is_never_read_twice_alike_is_not_compared() {
+    void replace_is_rejected_for_a_value_that_decodes_differently_each_time() {
         record Stamped(String product, UUID id) {
             Stamped {
                 id = id == null ? UUID.randomUUID() : id;
@@ -233,7 +233,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void a_component_with_another_type_and_a_key_with_another_component_are_refused() {
+    void changing_a_component_type_or_adding_a_component_to_a_key_is_rejected() {
         record Wider(String owner, long items) {}
         Group group = consort.group("a");
         DistributedMap.of(group, "c", V1.Line.class, V1.Cart.class)

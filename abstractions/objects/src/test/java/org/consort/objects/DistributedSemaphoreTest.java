@@ -31,7 +31,7 @@ class DistributedSemaphoreTest {
     }
 
     @Test
-    void no_more_callers_than_permits_are_inside() {
+    void number_of_concurrent_holders_never_exceeds_the_number_of_permits() {
         AtomicInteger inside = new AtomicInteger();
         Caller.onAll(consort.groups(), 4, group -> {
             DistributedSemaphore semaphore = DistributedSemaphore.of(group, "s", 3);
@@ -52,7 +52,7 @@ class DistributedSemaphoreTest {
     }
 
     @Test
-    void callers_that_give_up_leave_nothing_behind() throws InterruptedException {
+    void timed_out_or_interrupted_callers_leak_no_permits_or_requests() throws InterruptedException {
         var first = semaphore("a").tryAcquire(Duration.ZERO).orElseThrow();
         assertTrue(semaphore("b").tryAcquire(Duration.ZERO).isPresent());
         assertEquals(Optional.empty(), semaphore("c").tryAcquire(Duration.ofMillis(50)));
@@ -70,7 +70,7 @@ class DistributedSemaphoreTest {
     }
 
     @Test
-    void a_callback_of_the_group_does_not_queue_behind_a_waiting_thread() throws InterruptedException {
+    void acquire_from_a_group_callback_is_rejected_instead_of_queued_behind_a_waiter() throws InterruptedException {
         DistributedSemaphore semaphore = semaphore("a");
         semaphore.acquire();
         semaphore.acquire();
@@ -89,7 +89,7 @@ class DistributedSemaphoreTest {
     }
 
     @Test
-    void the_permits_of_a_crashed_member_return() throws InterruptedException {
+    void permits_of_a_crashed_member_are_released() throws InterruptedException {
         var lost = semaphore("a").acquire();
         semaphore("a").acquire();
         Caller<DistributedSemaphore.Permit> waiter = Caller.start(semaphore("b")::acquire);
@@ -103,7 +103,7 @@ class DistributedSemaphoreTest {
     }
 
     @Test
-    void a_waiter_whose_member_is_excluded_asks_again() throws InterruptedException {
+    void waiter_whose_member_is_excluded_repeats_its_request_after_the_rejoin() throws InterruptedException {
         var held = semaphore("a").acquire();
         semaphore("a").acquire();
         Caller<DistributedSemaphore.Permit> waiter = Caller.start(semaphore("c")::acquire);
@@ -123,7 +123,7 @@ class DistributedSemaphoreTest {
     }
 
     @Test
-    void callers_that_are_refused_do_not_keep_others_from_a_free_permit() {
+    void rejected_try_acquire_calls_do_not_prevent_others_from_getting_a_free_permit() {
         List<Boolean> granted = Caller.onAll(
                 consort.groups(),
                 10,

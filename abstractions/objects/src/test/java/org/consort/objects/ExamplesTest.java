@@ -32,12 +32,12 @@ class ExamplesTest {
     private Group group;
 
     @BeforeEach
-    void use_a_member() {
+    void set_up() {
         group = consort.group("b");
     }
 
     @Test
-    void a_lock_passes_on_when_its_holder_crashes() throws InterruptedException {
+    void another_member_acquires_the_lock_when_its_holder_crashes() throws InterruptedException {
         DistributedLock.of(consort.group("a"), "invoice").lock();
         Lock lock = DistributedLock.of(consort.group("b"), "invoice");
         assertFalse(lock.tryLock());
@@ -78,7 +78,7 @@ class ExamplesTest {
     }
 
     @Test
-    void leader_election() throws InterruptedException {
+    void leader_election_example_runs_the_task_of_the_leader() throws InterruptedException {
         LeaderElection.of(group, "scheduler").run(grant -> scheduleJobs());
         assertEquals("scheduling", Caller.next(output));
     }
@@ -94,14 +94,14 @@ class ExamplesTest {
     }
 
     @Test
-    void list_as_a_value() {
+    void map_example_stores_a_list_as_a_value() {
         var tags = DistributedMap.of(group, "tags", Codec.of(String.class), Codec.listOf(String.class));
         tags.put("tea", List.of("green", "loose"));
         assertEquals(List.of("green", "loose"), tags.get("tea"));
     }
 
     @Test
-    void asynchronous_puts() {
+    void asynchronous_put_example_stores_both_entries() {
         var prices = DistributedMap.of(group, "prices", String.class, Long.class);
         CompletableFuture<?> tea = prices.putAsync("tea", 250L);
         CompletableFuture<?> coffee = prices.putAsync("coffee", 300L);
@@ -110,14 +110,14 @@ class ExamplesTest {
     }
 
     @Test
-    void next_id() {
+    void id_generator_example_returns_consecutive_ids() {
         IdGenerator orders = IdGenerator.of(group, "orders");
         long id = orders.next();
         assertEquals(id + 1, orders.next());
     }
 
     @Test
-    void ask_one_or_all_members() {
+    void request_example_gets_replies_from_one_member_or_from_all() {
         Duration timeout = Duration.ofSeconds(30);
         Member member = group.view().member("b").orElseThrow();
         group.registerReceiver(request -> request.reply(UTF_8.encode("load " + load())));

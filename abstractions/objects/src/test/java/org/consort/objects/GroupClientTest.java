@@ -56,7 +56,7 @@ class GroupClientTest {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     @Test
-    void a_leader_is_interrupted_and_resigns() throws InterruptedException {
+    void closing_the_client_interrupts_its_leader_task_and_resigns_the_leadership() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         LeaderElection.of(client.group(), "e").run(grant -> {
@@ -76,7 +76,7 @@ class GroupClientTest {
     }
 
     @Test
-    void locks_permits_and_items_return_and_waiting_calls_fail() throws InterruptedException {
+    void closing_the_client_releases_its_locks_permits_and_items_and_fails_waiting_calls() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         DistributedLock others = DistributedLock.of(group, "others");
@@ -104,7 +104,7 @@ class GroupClientTest {
     }
 
     @Test
-    void only_the_cancellable_calls_of_a_third_party_model_end_with_the_client() {
+    void closing_the_client_cancels_only_the_cancellable_calls_of_a_third_party_model() {
         GroupClient client = new GroupClient(consort.group("a"), "bundle shop");
         CompletableFuture<Void> waiting = client.group().get(Gate.class).awaitOpening();
         CompletableFuture<Void> running = client.group().get(Gate.class).lock();
@@ -162,7 +162,7 @@ class GroupClientTest {
     }
 
     @Test
-    void a_leader_that_ignores_its_interrupt_is_no_longer_reported() throws InterruptedException {
+    void leader_of_a_closed_client_is_removed_even_if_its_task_ignores_the_interrupt() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         Semaphore end = new Semaphore(0);
@@ -178,7 +178,7 @@ class GroupClientTest {
     }
 
     @Test
-    void a_resignation_that_has_not_succeeded_yet_outlives_the_client() throws InterruptedException {
+    void pending_resignation_still_completes_after_the_client_is_closed() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         Registration candidate = LeaderElection.of(client.group(), "e").run(grant -> events.add("leads"));
@@ -192,7 +192,7 @@ class GroupClientTest {
     }
 
     @Test
-    void a_lock_that_is_granted_after_the_end_is_released() throws InterruptedException {
+    void lock_that_is_granted_after_the_client_was_closed_is_released() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         Database others = group.get(Database.class);
@@ -223,7 +223,7 @@ class GroupClientTest {
     }
 
     @Test
-    void a_turn_ends_with_its_client() throws InterruptedException {
+    void closing_the_client_releases_the_transaction_turn_that_it_holds() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         group.get(Database.class).create("t").join();
@@ -238,7 +238,7 @@ class GroupClientTest {
     }
 
     @Test
-    void a_transaction_whose_body_hangs_loses_its_lock() throws InterruptedException {
+    void closing_the_client_releases_the_lock_of_a_transaction_whose_body_hangs() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         Database database = client.group().get(Database.class);
@@ -257,7 +257,7 @@ class GroupClientTest {
     }
 
     @Test
-    void the_item_of_a_cancelled_claim_returns() throws InterruptedException {
+    void item_of_a_cancelled_claim_returns_to_the_queue_when_the_client_is_closed() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         Database own = client.group().get(Database.class);
@@ -279,7 +279,7 @@ class GroupClientTest {
     }
 
     @Test
-    void registrations_end_and_calls_are_refused() throws InterruptedException {
+    void closing_the_client_removes_its_registrations_and_rejects_further_calls() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         Database database = client.group().get(Database.class);

@@ -62,7 +62,8 @@ class LeaderElectionTest {
     }
 
     @Test
-    void a_leader_that_is_cut_off_stops_before_its_successor_starts_and_runs_again_later() throws InterruptedException {
+    void partitioned_leader_stops_before_its_successor_starts_and_is_a_candidate_again_later()
+            throws InterruptedException {
         run("a", 1);
         Registration b = run("b", 2);
         expect("a leads");
@@ -74,7 +75,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void observers_see_the_leader_and_that_there_is_none_after_its_crash() throws InterruptedException {
+    void observers_are_notified_of_the_leader_and_of_its_absence_after_a_crash() throws InterruptedException {
         BlockingQueue<Optional<MemberId>> leaders = new LinkedBlockingQueue<>();
         election("c").listen(leaders::add);
         assertEquals(Optional.empty(), Caller.next(leaders));
@@ -125,7 +126,7 @@ class LeaderElectionTest {
                 ConsortExtension.withMembers(2).settings(settings -> settings.with("suspicion.timeout.ms", "600000"));
 
         @Test
-        void a_leader_whose_node_leaves_is_told_without_waiting_for_a_timer() throws InterruptedException {
+        void leader_is_notified_of_the_loss_immediately_when_its_node_leaves() throws InterruptedException {
             LeaderElection.of(patient.group("a"), "e").run(grant -> {
                 grant.onLost(why -> events.add("lost"));
                 events.add("leads");

@@ -19,7 +19,7 @@ class ListenerPoolTest {
     private final ListenerPool pool = new ListenerPool(ListenerPool.THREADS, threads::add, timers::add);
 
     @Test
-    void it_does_not_grow_while_listeners_return() {
+    void pool_does_not_grow_while_listener_calls_keep_completing() {
         for (int check = 0; check < 100; check++) {
             IntStream.range(0, ListenerPool.MIN_CALLS).forEach(i -> pool.execute(() -> {}));
             pool.execute(() -> timers.remove().run());
@@ -31,7 +31,7 @@ class ListenerPoolTest {
     }
 
     @Test
-    void it_grows_up_to_its_limit_while_none_returns() {
+    void pool_grows_up_to_its_limit_while_all_listeners_are_blocked() {
         IntStream.range(0, 10_000).forEach(i -> pool.execute(() -> {}));
 
         IntStream.range(0, 1000).forEach(i -> timers.remove().run());
@@ -40,7 +40,7 @@ class ListenerPoolTest {
     }
 
     @Test
-    void brief_tasks_share_a_thread_and_get_more_threads_for_as_long_as_they_stall() {
+    void short_tasks_share_one_thread_and_get_more_threads_while_they_are_stalled() {
         List<Runnable> brief = new ArrayList<>(Collections.nCopies(ListenerPool.MIN_CALLS, () -> {}));
         // The first check finds enough progress. The second finds a stall.
         brief.add(() -> IntStream.range(0, 2).forEach(i -> timers.remove().run()));
@@ -54,7 +54,7 @@ class ListenerPoolTest {
     }
 
     @Test
-    void brief_tasks_that_still_wait_at_a_check_get_the_usual_threads_although_some_have_returned() {
+    void short_tasks_still_queued_at_a_progress_check_get_the_default_number_of_threads() {
         List<Runnable> brief = new ArrayList<>(Collections.nCopies(ListenerPool.MIN_CALLS, () -> {}));
         brief.add(() -> timers.remove().run());
         brief.add(() -> {});
@@ -66,7 +66,7 @@ class ListenerPoolTest {
     }
 
     @Test
-    void a_listener_that_always_has_more_to_do_lets_others_run() {
+    void continuously_busy_listener_does_not_starve_other_listeners() {
         List<String> calls = new ArrayList<>();
         List<Runnable> trigger = new ArrayList<>();
         trigger.add(pool.serial(() -> {

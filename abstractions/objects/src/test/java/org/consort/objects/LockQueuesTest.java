@@ -30,7 +30,7 @@ class LockQueuesTest {
     }
 
     @Test
-    void a_crowded_lock_leaves_room_for_others_and_every_lock_has_a_request() {
+    void contended_lock_leaves_request_slots_for_other_locks_and_each_lock_gets_at_least_one() {
         assertEquals(HALF, admitted(add("crowded", 20_000)));
         assertEquals(HALF / 2, admitted(add("second", HALF)));
 
@@ -44,7 +44,7 @@ class LockQueuesTest {
     }
 
     @Test
-    void queued_threads_are_admitted_in_order_and_may_give_up() {
+    void queued_threads_are_admitted_in_order_and_can_be_removed_from_the_queue() {
         List<CompletableFuture<Void>> waiters = add("x", HALF + 3);
 
         queues.remove(Key.of("x"), waiters.get(HALF));
@@ -58,7 +58,7 @@ class LockQueuesTest {
     }
 
     @Test
-    void the_members_of_a_large_group_share_the_requests() {
+    void request_limit_per_node_shrinks_in_a_large_group() {
         members = 64;
 
         assertEquals(64, admitted(add("x", HALF)));

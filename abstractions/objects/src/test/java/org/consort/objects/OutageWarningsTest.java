@@ -27,17 +27,17 @@ class OutageWarningsTest {
     }
 
     @Test
-    void the_wait_before_an_outage_does_not_count() {
+    void warnings_do_not_count_the_time_that_a_call_waited_before_the_outage() {
         assertEquals(List.of(10L, 20L), warnedSeconds(Deadline.uninterruptible(Long.MAX_VALUE)));
     }
 
     @Test
-    void a_standby_does_not_warn() throws InterruptedException {
+    void standby_call_produces_no_outage_warnings() throws InterruptedException {
         assertEquals(List.of(), warnedSeconds(Deadline.forStandby().withGrace()));
     }
 
     @Test
-    void the_outage_before_a_call_does_not_count() {
+    void warnings_do_not_count_the_part_of_an_outage_before_the_call_started() {
         Deadline call = Deadline.forRequest();
         OutageWarnings warnings = new OutageWarnings(call.startNanos() - TimeUnit.MINUTES.toNanos(1));
 

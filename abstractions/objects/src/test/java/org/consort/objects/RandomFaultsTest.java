@@ -111,7 +111,7 @@ class RandomFaultsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void the_objects_keep_their_promises(long seed) throws Exception {
+    void guarantees_of_all_objects_hold_under_random_faults(long seed) throws Exception {
         Random random = new Random(seed);
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
         if (seed % 2 == 0) {

@@ -39,7 +39,7 @@ class StopAndRestartTest {
             ConsortExtension.withMembers(2).settings(settings -> settings.with("leave.grace.ms", "3000"));
 
     @Test
-    void a_leader_finishes_its_step_before_its_node_leaves() throws InterruptedException {
+    void leader_task_can_finish_its_last_write_before_its_node_leaves() throws InterruptedException {
         Group group = consort.group("a");
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
         LeaderElection.of(group, "e").run(grant -> {
@@ -62,7 +62,7 @@ class StopAndRestartTest {
     }
 
     @Test
-    void a_leaving_node_grants_nothing_new_and_tells_a_holder_before_it_goes() {
+    void leaving_node_rejects_new_lock_requests_and_notifies_a_holder_before_releasing_its_lock() {
         Group group = consort.group("a");
         DistributedLock lock = DistributedLock.of(group, "x");
         lock.lock();
@@ -104,7 +104,8 @@ class StopAndRestartTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "there is no SIGTERM")
-    void sigterm_is_a_graceful_leave_unless_the_hook_is_off(boolean hasHook, @TempDir Path data) throws Exception {
+    void sigterm_causes_a_graceful_leave_unless_the_shutdown_hook_is_disabled(boolean hasHook, @TempDir Path data)
+            throws Exception {
         Path output = data.resolve("output");
         List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Dconsort.data=" + data);
         try (NodeProcess child =

@@ -49,7 +49,7 @@ class TopicTest {
     }
 
     @Test
-    void a_subscriber_that_falls_behind_its_queue_catches_up() throws InterruptedException {
+    void subscriber_whose_queue_overflows_catches_up_without_losing_messages() throws InterruptedException {
         Topic<byte[]> topic = overflowQueue();
         mayContinue.complete(null);
         topic.publish(new byte[] {100});
@@ -59,7 +59,7 @@ class TopicTest {
     }
 
     @Test
-    void a_subscriber_that_falls_behind_the_history_is_told() throws InterruptedException {
+    void subscriber_that_lags_behind_a_compaction_is_notified_of_missed_messages() throws InterruptedException {
         Topic<byte[]> topic = overflowQueue();
         Database database = consort.group("a").get(Database.class);
         database.compact(database.revision()).join();

@@ -31,7 +31,7 @@ class WorkQueueTest {
     }
 
     @Test
-    void items_come_in_the_order_in_which_any_members_added_them() throws InterruptedException {
+    void items_are_taken_in_the_order_in_which_they_were_added_across_members() throws InterruptedException {
         List<String> members = List.of("c", "a", "b");
         IntStream.range(0, 30).forEach(i -> queue(members.get(i % 3)).add(i));
         WorkQueue.of(consort.group("a"), "qq", Integer.class).add(-1);
@@ -70,7 +70,7 @@ class WorkQueueTest {
     }
 
     @Test
-    void competing_workers_need_one_entry_to_take_an_item() {
+    void taking_an_item_needs_only_one_log_entry_even_with_competing_workers() {
         IntStream.range(0, 30).forEach(queue("a")::add);
         long before = consort.group("a").readPoint().join().index();
 
@@ -80,7 +80,8 @@ class WorkQueueTest {
     }
 
     @Test
-    void an_item_that_always_fails_lets_others_pass_and_returns_after_a_delay() throws InterruptedException {
+    void repeatedly_failing_item_is_redelivered_after_a_delay_and_does_not_block_other_items()
+            throws InterruptedException {
         queue("a").add(1);
         queue("a").add(2);
         queue("a").take().close();
@@ -95,7 +96,7 @@ class WorkQueueTest {
     }
 
     @Test
-    void an_item_returns_if_it_is_closed_or_its_worker_crashes() throws InterruptedException {
+    void item_is_redelivered_if_it_is_closed_without_an_ack_or_its_worker_crashes() throws InterruptedException {
         queue("a").add(1);
         queue("a").add(2);
         queue("b").take().close();
@@ -110,7 +111,8 @@ class WorkQueueTest {
     }
 
     @Test
-    void a_paused_worker_cannot_acknowledge_or_return_what_another_has_taken() throws InterruptedException {
+    void paused_worker_cannot_acknowledge_or_requeue_an_item_that_another_worker_has_taken()
+            throws InterruptedException {
         queue("a").add(1);
         var stale = queue("c").take();
         consort.pause("c");
@@ -126,7 +128,7 @@ class WorkQueueTest {
     }
 
     @Test
-    void workers_drain_a_table_that_is_full() throws InterruptedException {
+    void workers_can_still_take_items_when_the_queue_table_is_over_its_quota() throws InterruptedException {
         queue("a").add(1);
         consort.group("a").get(Database.class).setQuota("objects.queues", 1).join();
         assertThrows(RejectedException.class, () -> queue("a").add(2));

@@ -15,7 +15,7 @@ class ConfigurationTextTest {
     }
 
     @Test
-    void a_changed_added_or_removed_value_makes_a_copy_stale_but_a_comment_does_not() throws IOException {
+    void cached_configuration_is_stale_if_a_value_is_changed_added_or_removed_but_not_a_comment() throws IOException {
         Map<String, ?> cached = Map.of("port", "7800", "service.pid", "x");
         assertTrue(yields("# New.\nport:7800 ", cached));
         assertFalse(yields("port = 7801", cached));
@@ -24,7 +24,7 @@ class ConfigurationTextTest {
     }
 
     @Test
-    void variables_have_their_current_values() throws IOException {
+    void variables_are_substituted_with_their_current_values_before_comparing() throws IOException {
         assertTrue(yields("a = ${none:-${base}}00${none}${base:+!}\nb = ${a}", Map.of("a", "7800!", "b", "7800!")));
         assertTrue(yields("a = ${env:PATH}", Map.of("a", System.getenv("PATH"))));
         assertTrue(yields("a = $\\\\{base\\\\}", Map.of("a", "${base}")));

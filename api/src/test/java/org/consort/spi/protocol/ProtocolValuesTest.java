@@ -21,7 +21,7 @@ class ProtocolValuesTest {
     private static final Slab SLAB = Slab.of(ByteBuffer.wrap(new byte[] {1, 2, 3, 4}));
 
     @Test
-    void a_block_shows_its_own_bytes_only() {
+    void block_exposes_only_its_own_range_of_the_slab() {
         ByteBuffer bytes = new Block(0, Delivery.ATOMIC, 1, SLAB, 1, 2).bytes();
 
         assertEquals(2, bytes.remaining());
@@ -30,7 +30,7 @@ class ProtocolValuesTest {
     }
 
     @Test
-    void a_handover_keeps_its_blocks_whatever_becomes_of_the_list() {
+    void epoch_start_makes_a_defensive_copy_of_its_pending_blocks() {
         Member self = new Member(0, new MemberId("a", 1), Map.of(), Map.of());
         View view = new View(1, 1, 1, View.Policy.MAJORITY, List.of(), 1, List.of(self));
         List<Block> pending = new ArrayList<>(List.of(new Block(0, Delivery.ATOMIC, 1, SLAB, 0, 4)));
@@ -42,7 +42,7 @@ class ProtocolValuesTest {
     }
 
     @Test
-    void a_tally_gives_answers_by_ordinal_in_the_same_order_everywhere() {
+    void tally_holds_an_immutable_copy_of_the_answers_sorted_by_member_ordinal() {
         Map<Integer, ByteBuffer> answers = new HashMap<>();
         for (int ordinal : new int[] {700, 3, 41, 5, 1_000_000}) {
             answers.put(ordinal, ByteBuffer.allocate(0));
@@ -57,7 +57,7 @@ class ProtocolValuesTest {
     }
 
     @Test
-    void a_bad_frame_costs_no_stack_trace() {
+    void malformed_exception_has_no_stack_trace() {
         MalformedException bad = new MalformedException("length 7 is beyond the frame");
 
         assertEquals("length 7 is beyond the frame", bad.getMessage());

@@ -43,7 +43,7 @@ class AddonsTest {
             Repository.modules(module -> !module.path().startsWith(Module.ADDONS));
 
     @Test
-    void the_code_of_the_core_names_no_addon() {
+    void core_source_code_mentions_no_addon_outside_the_listed_exceptions() {
         Set<String> found = new TreeSet<>();
         for (Module module : core) {
             if (!module.path().startsWith("itests/") && !module.mainSources().isEmpty()) {
@@ -59,7 +59,7 @@ class AddonsTest {
 
     /** The BOM lists all that is published, and needs none of it to build. */
     @Test
-    void a_pom_of_the_core_names_an_addon_only_in_the_profile_addons() {
+    void core_poms_mention_addons_only_in_the_addons_profile() {
         List<Path> poms = Stream.concat(
                         Stream.of(Repository.root()),
                         core.stream()

@@ -33,7 +33,7 @@ class DocumentsTest {
     private static final Pattern CHECKERS = Pattern.compile("\\| ((?:`[A-Z]\\w+`(?:, )?)+) \\|\\n");
 
     @Test
-    void every_link_between_documents_leads_to_a_file_and_its_heading() {
+    void every_link_between_documents_points_to_an_existing_file_and_heading() {
         List<Path> documents = documents();
         List<String> broken = new ArrayList<>();
         for (Path document : documents) {
@@ -59,7 +59,7 @@ class DocumentsTest {
     }
 
     @Test
-    void the_template_of_a_transport_stays_small() throws IOException {
+    void transport_template_has_at_most_400_lines() throws IOException {
         try (Stream<Path> files = Files.walk(Repository.root().resolve("docs/templates/transport/src/main/java"))) {
             long lines = files.filter(Files::isRegularFile)
                     .mapToLong(file -> Repository.text(file).lines().count())
@@ -70,7 +70,7 @@ class DocumentsTest {
     }
 
     @Test
-    void every_page_and_decision_that_a_source_names_exists() throws IOException {
+    void every_document_and_adr_that_a_source_file_refers_to_exists() throws IOException {
         Path root = Repository.root();
         String index = Repository.text(root.resolve("docs/internals/adr/README.md"));
         List<String> missing = new ArrayList<>();
@@ -119,7 +119,7 @@ class DocumentsTest {
     }
 
     @Test
-    void every_checker_that_guarantees_name_is_there() {
+    void every_checker_class_named_in_the_guarantees_document_exists() {
         Path checkers = Repository.root().resolve("itests/testkit/src/main/java/org/consort/testkit/check");
         List<String> missing = new ArrayList<>();
         int found = 0;
@@ -156,7 +156,7 @@ class DocumentsTest {
                 "docs/guide/scheduler.md",
                 "docs/guide/collectives.md"
             })
-    void every_example_stands_in_a_source_that_is_compiled(String page) {
+    void every_code_example_is_quoted_from_a_compiled_source_file(String page) {
         String text = Repository.text(Repository.root().resolve(page));
         Matcher example = QUOTED.matcher(text);
         List<String> strange = new ArrayList<>();

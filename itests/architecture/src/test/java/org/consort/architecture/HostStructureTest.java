@@ -117,7 +117,7 @@ class HostStructureTest {
     }
 
     @Test
-    void no_part_knows_the_class_that_assembles_the_parts() {
+    void only_the_listed_classes_depend_on_local_member() {
         Set<String> users = new TreeSet<>();
         Dependencies.uses(host).forEach((user, used) -> {
             if (used.contains(HOST + ".member.LocalMember")) {

@@ -43,7 +43,7 @@ class KernelTest {
 
     /** Shows that the compiler does not find the rest of the host. */
     @Test
-    void a_part_does_not_compile_without_the_kernel() throws IOException {
+    void package_outside_the_kernel_does_not_compile_without_the_kernel() throws IOException {
         assertFalse(errors("base", "direct").isEmpty());
     }
 

@@ -41,17 +41,17 @@ class PlantedViolationsTest {
                 Impure.Prints.class,
                 Impure.ReadsFile.class
             })
-    void purity_catches(Class<?> planted) {
+    void purity_rule_catches_each_kind_of_impure_class(Class<?> planted) {
         assertNotEquals(List.of(), Purity.violations(new ClassFileImporter().importClasses(planted)));
     }
 
     @Test
-    void purity_lets_a_pure_machine_pass() {
+    void purity_rule_accepts_a_pure_state_machine() {
         assertEquals(List.of(), Purity.violations(new ClassFileImporter().importClasses(Pure.class)));
     }
 
     @Test
-    void direction_catches_a_leaf_that_sees_a_leaf_and_an_api_that_sees_a_leaf() {
+    void dependency_rule_forbids_a_protocol_or_the_api_to_use_a_transport() {
         Module ring = new Module("protocols/ring", Path.of("."));
         Module tcp = new Module("transports/tcp", Path.of("."));
         Module api = new Module("api", Path.of("."));
@@ -62,7 +62,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void direction_lets_only_the_test_kit_see_the_host() {
+    void dependency_rule_allows_the_test_kit_but_not_a_model_to_use_the_host() {
         Module host = new Module(Module.HOST, Path.of("."));
 
         assertTrue(seesWrongly(new Module("abstractions/control", Path.of(".")), host));
@@ -70,7 +70,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void direction_lets_a_layer_take_its_own_parts_along_and_no_others() {
+    void dependency_rule_lets_a_module_use_only_the_libraries_of_its_own_layer() {
         Module links = new Module("transports/links", Path.of("."));
 
         assertEquals(false, seesWrongly(new Module("transports/tcp", Path.of(".")), links));
@@ -80,7 +80,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void waits_that_run_other_tasks_are_caught() {
+    void future_get_and_join_are_caught_as_waits_that_may_run_other_tasks() {
         class Waits {
             @SuppressWarnings("UnusedMethod")
             Supplier<?> twice(CompletableFuture<?> future) throws Exception {
@@ -99,7 +99,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void a_shared_package_is_caught() {
+    void package_split_across_two_modules_is_caught() {
         Map<Module, JavaClasses> all = Map.of(
                 new Module("api", Path.of(".")), classes(Pure.class),
                 new Module("protocols/ring", Path.of(".")), classes(Impure.class));
@@ -120,7 +120,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void wide_methods_are_caught_but_not_records_and_overrides() {
+    void methods_with_too_many_parameters_are_caught_except_for_records_and_overrides() {
         String five = "(int a, int b, int c, int d, int e)";
         SourceFile wide = SourceFile.of("class A { void m" + five + " {} }");
         SourceFile crowded = SourceFile.of("class A { A(" + "int a, ".repeat(Sources.COLLABORATORS) + "int b) {} }");
@@ -132,7 +132,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void names_that_say_nothing_are_caught() {
+    void vague_class_names_such_as_manager_are_caught() {
         assertEquals(
                 1,
                 Sources.emptyNames(List.of(SourceFile.of("class GroupManager {}")))
@@ -140,7 +140,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void sleeps_and_monitors_are_caught_in_code_and_not_in_words() {
+    void sleep_and_synchronized_are_caught_in_code_but_not_in_comments_or_strings() {
         SourceFile bad = SourceFile.of("class A { synchronized void m() throws Exception { Thread.sleep(1); } }");
         SourceFile unit = SourceFile.of("class A { void m() throws Exception { SECONDS.sleep(1); } }");
         SourceFile words = SourceFile.of("class A { /* synchronized */ String s = \"Thread.sleep\"; }");
@@ -153,7 +153,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void missing_promises_are_caught_where_others_can_see() {
+    void missing_javadoc_is_caught_only_on_publicly_visible_declarations() {
         SourceFile none = SourceFile.of("public interface A { void m(); enum E { ONE } }");
         SourceFile tagsAlone = SourceFile.of("/** @since 1 */ public class A {}");
         SourceFile inside = SourceFile.of("class A { public void m() {} }");
@@ -165,7 +165,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void a_test_that_others_inherit_promises_by_its_name_but_its_helpers_do_not() {
+    void inheritable_test_with_a_sentence_name_needs_no_javadoc_but_a_helper_does() {
         SourceFile test = SourceFile.of("/** Holds. */ public class A { @Test protected void keeps_order() {} }");
         SourceFile helper = SourceFile.of("/** Holds. */ public class A { protected void makes_order() {} }");
         SourceFile word = SourceFile.of("/** Holds. */ public class A { @Test protected void order() {} }");

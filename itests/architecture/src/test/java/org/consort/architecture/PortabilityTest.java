@@ -39,7 +39,7 @@ class PortabilityTest {
     private static final Set<String> SKIPPED = Set.of("target", ".git", "node_modules");
 
     @Test
-    void no_file_names_a_path_of_one_machine() throws IOException {
+    void no_file_contains_a_machine_specific_path() throws IOException {
         List<Path> texts = texts();
         List<String> wrong = texts.stream()
                 .filter(file -> namesMachinePath(Repository.text(file)))
@@ -51,7 +51,7 @@ class PortabilityTest {
     }
 
     @Test
-    void the_rule_tells_a_machine_path_from_a_path() {
+    void rule_distinguishes_machine_specific_paths_from_portable_paths() {
         assertTrue(namesMachinePath("see " + "/home" + "/alice/notes"));
         assertTrue(namesMachinePath("C:\\" + "Users\\alice"));
         assertEquals(false, namesMachinePath("docs/work/notes, ${project}/root/x, /etc/hosts"));

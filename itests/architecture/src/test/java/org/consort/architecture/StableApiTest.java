@@ -41,7 +41,7 @@ class StableApiTest {
     }
 
     @Test
-    void the_stable_signatures_are_the_recorded_ones() throws IOException {
+    void stable_api_signatures_match_the_recorded_signature_file() throws IOException {
         List<String> actual = new ArrayList<>();
         actual.add("# The stable API, checked by StableApiTest. See docs/reference/compatibility.md.");
         actual.add("# " + api.typeCount() + " types, " + api.methodCount() + " methods");
@@ -62,7 +62,7 @@ class StableApiTest {
     }
 
     @Test
-    void provisional_elements_are_left_out_and_a_stable_method_that_mentions_one_is_found() {
+    void provisional_elements_are_omitted_and_a_stable_method_that_exposes_one_is_reported() {
         StableApi planted = new StableApi(List.of(Leaking.class));
 
         assertEquals(

@@ -35,13 +35,13 @@ class StructureTest {
     private final Map<Module, JavaClasses> all = byModule();
 
     @Test
-    void every_module_with_sources_is_looked_at() {
+    void classes_of_every_module_with_sources_are_imported_for_the_checks() {
         assertTrue(all.keySet().stream().anyMatch(module -> module.path().equals(Module.API)), "no api found");
         all.forEach((module, classes) -> assertFalse(classes.isEmpty(), "no classes found of " + module));
     }
 
     @Test
-    void everything_points_at_the_api_and_leaves_never_see_each_other() {
+    void modules_depend_only_on_the_api_and_on_explicitly_allowed_modules() {
         assertEquals(List.of(), Dependencies.againstDirection(all));
     }
 
@@ -56,7 +56,7 @@ class StructureTest {
     }
 
     @Test
-    void machines_have_no_clock_randomness_thread_lock_socket_file_or_logger() {
+    void state_machines_use_no_clock_randomness_thread_lock_socket_file_or_logger() {
         List<JavaClass> machines = new ArrayList<>();
         all.forEach((module, classes) -> {
             if (module.isMachine()) {
@@ -77,7 +77,7 @@ class StructureTest {
     }
 
     @Test
-    void there_is_one_way_to_wait_for_a_future() {
+    void code_on_application_threads_waits_for_futures_only_through_the_blocking_class() {
         assertEquals(
                 List.of(),
                 all.keySet().stream()
@@ -87,7 +87,7 @@ class StructureTest {
     }
 
     @Test
-    void http_handlers_reach_protected_resources_only_through_the_views_of_their_client() {
+    void http_handlers_access_protected_resources_only_through_their_per_client_guard_classes() {
         Map<String, String> guards = Map.of(
                 ".database.ExtendedDatabase.",
                 "ClientDatabase",
@@ -133,7 +133,7 @@ class StructureTest {
 
     /** Decisions use {@code Group.status()}, or another typed method of {@code Group}. */
     @Test
-    void only_code_that_displays_the_statistics_of_a_group_reads_them() {
+    void group_statistics_are_read_only_by_code_that_displays_them() {
         Set<String> readers = new TreeSet<>();
         all.forEach((module, classes) -> classes.stream()
                 .filter(type -> !module.path().startsWith("itests"))
@@ -159,7 +159,7 @@ class StructureTest {
     }
 
     @Test
-    void the_host_knows_neither_osgi_nor_a_model_and_exports_only_what_the_node_needs() {
+    void host_imports_neither_osgi_nor_a_model_and_exports_only_what_the_node_bundle_needs() {
         Module host =
                 Repository.modules(module -> module.path().equals(Module.HOST)).get(0);
         Module node =
@@ -177,7 +177,7 @@ class StructureTest {
     }
 
     @Test
-    void implementations_import_of_ours_only_the_api_and_the_shared_libraries() {
+    void implementations_import_no_consort_packages_except_the_api_and_the_shared_libraries() {
         Set<String> exported = new TreeSet<>();
         Set<String> imported = new TreeSet<>();
         for (Module api : Repository.modules(module -> module.path().matches("(.*/)?api") || module.isSharedBundle())) {

@@ -35,7 +35,7 @@ class StyleTest {
     }
 
     @Test
-    void no_type_has_a_name_that_says_nothing() {
+    void no_type_has_a_vague_name_such_as_manager_or_util() {
         assertEquals(List.of(), Sources.emptyNames(ALL));
     }
 
@@ -49,7 +49,7 @@ class StyleTest {
     }
 
     @Test
-    void only_the_host_its_node_and_transports_synchronize() {
+    void only_the_host_the_node_module_and_the_transports_use_synchronized() {
         List<SourceFile> others = Sources.of(
                 Repository.modules(module -> !module.path().equals(Module.HOST)
                         && !module.path().equals(Module.NODE)
@@ -61,7 +61,7 @@ class StyleTest {
     }
 
     @Test
-    void every_public_type_and_method_of_an_exported_package_begins_with_a_promise() {
+    void every_public_type_and_method_of_an_exported_package_has_a_javadoc_summary() {
         Set<String> exported = new TreeSet<>();
         packageInfos().filter(Sources::isExported).forEach(info -> exported.add(packageOf(info)));
         List<SourceFile> visible =

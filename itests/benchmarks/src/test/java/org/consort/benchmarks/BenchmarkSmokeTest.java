@@ -36,14 +36,14 @@ class BenchmarkSmokeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"consort", "consort-quorum"})
-    void three_processes_of_consort_deliver_the_same_once_and_lose_nothing(String peer) throws Exception {
+    void three_processes_deliver_all_messages_once_and_in_the_same_order(String peer) throws Exception {
         ResultLine line = run(peer, "all", "256", "3", "warm=300", "meas=1000", "window=256", SMALL);
 
         assertTrue(line.number("msgs_s") > 0, line::toString);
     }
 
     @Test
-    void they_hold_the_same_map_with_all_that_was_acknowledged() throws Exception {
+    void three_processes_hold_identical_maps_with_all_acknowledged_writes() throws Exception {
         ResultLine line =
                 run("consort-quorum", "cas", "256", "3", "warm=300", "meas=1000", "threads=4", "window=2", SMALL);
 
@@ -52,7 +52,7 @@ class BenchmarkSmokeTest {
     }
 
     @Test
-    void they_do_so_too_while_the_protocol_changes_and_each_counts_the_pauses() throws Exception {
+    void protocol_changes_keep_delivery_correct_and_their_pauses_are_counted() throws Exception {
         ResultLine line = run(
                 "consort-api",
                 "switch",

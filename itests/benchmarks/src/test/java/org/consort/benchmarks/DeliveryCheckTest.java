@@ -8,31 +8,31 @@ import org.junit.jupiter.api.Test;
 class DeliveryCheckTest {
 
     @Test
-    void the_same_to_the_last_message_is_the_same_order() {
+    void equal_message_counts_and_hashes_are_reported_as_the_same_order() {
         assertEquals("order=same bad=0 dups=0 lost=0 refused=0", verdict("total=9 hash=a", "total=9 hash=a"));
     }
 
     @Test
-    void as_many_messages_with_another_hash_is_another_order() {
+    void equal_message_counts_with_different_hashes_are_reported_as_different_orders() {
         assertEquals("order=DIFFERS bad=0 dups=0 lost=0 refused=0", verdict("total=9 hash=a", "total=9 hash=b"));
     }
 
     @Test
-    void a_member_that_lacks_the_end_is_unfinished_but_not_out_of_order() {
+    void member_that_lacks_the_last_messages_is_reported_as_unfinished() {
         assertEquals(
                 "order=unfinished bad=0 dups=0 lost=0 refused=0",
                 verdict("total=7 hash=a marks=1,2,", "total=9 hash=b marks=1,2,3,"));
     }
 
     @Test
-    void another_mark_is_another_order_even_if_the_ends_differ() {
+    void different_intermediate_hashes_reveal_different_orders_despite_unequal_message_counts() {
         assertEquals(
                 "order=DIFFERS bad=0 dups=0 lost=0 refused=0",
                 verdict("total=7 hash=a marks=1,4,", "total=9 hash=b marks=1,2,3,"));
     }
 
     @Test
-    void what_a_sender_does_not_get_back_is_lost() {
+    void messages_not_delivered_to_their_own_sender_count_as_lost() {
         assertEquals(
                 "order=same bad=0 dups=0 lost=2 refused=0",
                 verdict("total=9 hash=a sent=5 own=3", "total=9 hash=a sent=6 own=6"));

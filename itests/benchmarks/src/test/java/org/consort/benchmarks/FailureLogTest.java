@@ -11,14 +11,14 @@ class FailureLogTest {
     private final FailureLog log = new FailureLog(true);
 
     @Test
-    void what_was_sent_before_the_process_was_gone_is_no_recovery() {
+    void message_sent_before_the_killed_process_exited_does_not_count_as_recovery() {
         log.add(10);
 
         assertEquals(OptionalLong.empty(), log.recovered(10));
     }
 
     @Test
-    void the_first_message_sent_after_it_is() {
+    void first_message_sent_after_the_killed_process_exited_counts_as_recovery() {
         log.add(10);
         long before = System.nanoTime();
         log.add(11);

@@ -10,7 +10,7 @@ class GapLogTest {
     private final GapLog log = new GapLog();
 
     @Test
-    void a_gap_counts_whole_in_every_span_that_it_has_a_part_in() {
+    void gap_counts_with_its_full_length_in_every_time_span_that_it_overlaps() {
         for (long at : List.of(1_000_000L, 1_050_000L, 4_000_000L, 4_500_000L)) {
             log.delivered(at);
         }
@@ -22,7 +22,7 @@ class GapLogTest {
     }
 
     @Test
-    void spans_travel_as_text() {
+    void time_spans_survive_a_round_trip_through_text() {
         List<TimeSpan> spans = List.of(new TimeSpan(1, 2), new TimeSpan(3, 40));
 
         assertEquals(spans, TimeSpan.read(TimeSpan.write(spans)));

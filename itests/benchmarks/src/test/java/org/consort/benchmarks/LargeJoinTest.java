@@ -12,8 +12,7 @@ class LargeJoinTest {
      * the run. Each has the rows, up to 64 MiB of history, and about 40 MiB of its own.
      */
     @Test
-    void a_member_gets_what_just_fits_into_its_memory_while_others_write_and_again_when_it_was_taken_for_dead()
-            throws Exception {
+    void member_joins_and_rejoins_during_writes_with_a_state_that_barely_fits_its_heap() throws Exception {
         LargeJoin.measure(List.of("table", "quorum", "96", "272"), 0, 1);
     }
 }

@@ -22,7 +22,7 @@ class MapClientTest {
     private final LogMap map = new LogMap(new Direct(replica), replica);
 
     @Test
-    void a_row_is_replaced_only_in_the_version_that_is_there() throws Exception {
+    void replace_succeeds_only_if_the_row_has_the_expected_version() throws Exception {
         assertEquals(1, map.replace(7, 0, new byte[1]).await());
         assertEquals(2, map.put(7, new byte[2]).await());
         assertThrows(
@@ -31,7 +31,7 @@ class MapClientTest {
     }
 
     @Test
-    void a_client_misses_an_acknowledged_write_that_is_gone() {
+    void client_detects_the_loss_of_an_acknowledged_write() {
         MapClient client = new MapClient(map, RunPlan.of(List.of("jgroups-tcp", "cas", "64")), 0, 3);
         client.latencies().measure(true);
         client.start(System.nanoTime());

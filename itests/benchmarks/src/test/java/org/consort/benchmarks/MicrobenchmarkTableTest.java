@@ -31,7 +31,7 @@ class MicrobenchmarkTableTest {
     }
 
     @Test
-    void what_is_slower_in_every_round_is_called_so() throws IOException {
+    void benchmark_that_is_slower_in_every_round_is_marked_as_slower() throws IOException {
         double[][] rounds = {{10, 100, 11, 130}, {20, 200, 19, 240}, {10, 100, 14, 125}};
         for (int i = 0; i < rounds.length; i++) {
             result("base-" + i, rounds[i][0], rounds[i][1]);
@@ -45,7 +45,7 @@ class MicrobenchmarkTableTest {
     }
 
     @Test
-    void alone_it_says_what_was_measured() throws IOException {
+    void results_without_a_baseline_are_printed_without_a_comparison() throws IOException {
         result("now-1", 10, 100);
         assertTrue(MicrobenchmarkTable.compare(folder).get(0).matches("Frames.quick 128 +10.0 ns +48 B"));
         assertFalse(MicrobenchmarkTable.compare(folder).toString().contains("SLOWER"));

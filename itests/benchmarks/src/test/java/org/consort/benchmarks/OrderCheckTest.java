@@ -10,7 +10,7 @@ class OrderCheckTest {
     private final OrderCheck order = new OrderCheck(2);
 
     @Test
-    void what_comes_once_and_in_order_is_right() {
+    void messages_delivered_once_and_in_order_pass_the_check() {
         take(0, 0, 1, 2);
         take(1, 0, 1);
 
@@ -19,7 +19,7 @@ class OrderCheckTest {
     }
 
     @Test
-    void a_repeated_message_is_no_swap() {
+    void duplicate_message_counts_as_repeated_not_as_misplaced() {
         take(0, 0, 1, 2, 1);
 
         assertEquals(0, order.misplaced());
@@ -27,7 +27,7 @@ class OrderCheckTest {
     }
 
     @Test
-    void a_swap_is_no_repeated_message() {
+    void swapped_messages_count_as_misplaced_not_as_repeated() {
         take(0, 0, 2, 1, 3);
 
         assertEquals(2, order.misplaced());
@@ -35,7 +35,7 @@ class OrderCheckTest {
     }
 
     @Test
-    void a_hole_and_an_unknown_sender_are_seen() {
+    void sequence_gap_and_unknown_sender_count_as_misplaced() {
         take(0, 0, 2);
         take(7, 0);
 

@@ -46,7 +46,7 @@ class ProtocolPagesTest {
     private static final Formula EQUAL_SHARES = new Formula("1/n", n -> 1 / n);
 
     @Test
-    void the_page_of_the_ring_agrees_with_the_simulator() throws IOException {
+    void documented_costs_of_the_ring_protocol_match_the_simulator() throws IOException {
         Formula oneFramePerHop = new Formula("5(n − 1)/2", n -> 5 * (n - 1) / 2);
         check(
                 "docs/internals/ring.md",
@@ -55,7 +55,7 @@ class ProtocolPagesTest {
     }
 
     @Test
-    void the_page_of_the_quorum_protocol_agrees_with_the_simulator() throws IOException {
+    void documented_costs_of_the_quorum_protocol_match_the_simulator() throws IOException {
         check(
                 "docs/internals/quorum.md",
                 own("quorum"),
@@ -72,7 +72,7 @@ class ProtocolPagesTest {
     }
 
     @Test
-    void the_page_of_the_sequencer_agrees_with_the_simulator() throws IOException {
+    void documented_costs_of_the_sequencer_protocol_match_the_simulator() throws IOException {
         check(
                 "docs/templates/protocol/README.md",
                 new SequencerFactory(),
@@ -84,7 +84,7 @@ class ProtocolPagesTest {
     }
 
     @Test
-    void the_page_of_the_token_protocol_agrees_with_the_simulator() throws IOException {
+    void documented_costs_of_the_token_protocol_match_the_simulator() throws IOException {
         check(
                 "docs/templates/token/README.md",
                 new TokenFactory(),

@@ -53,7 +53,7 @@ class ResultsPageTest {
     }
 
     @Test
-    void silent_members_are_shown_with_their_return_and_variants_are_not_compared() throws Exception {
+    void silence_runs_show_the_victims_recovery_time_and_the_summary_omits_their_variants() throws Exception {
         String cut = " work=cut size=1024 n=3 time=15000 ";
         Path results = Files.write(
                 folder.resolve("results"),
@@ -72,7 +72,7 @@ class ResultsPageTest {
     }
 
     @Test
-    void results_without_any_run_make_no_page() throws Exception {
+    void results_file_without_any_run_is_rejected() throws Exception {
         Path results = Files.writeString(folder.resolve("results"), "# nothing\n");
 
         assertThrows(IllegalArgumentException.class, () -> ResultsPage.write(results, folder));

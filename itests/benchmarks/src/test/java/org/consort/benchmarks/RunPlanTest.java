@@ -10,21 +10,21 @@ import org.junit.jupiter.api.Test;
 class RunPlanTest {
 
     @Test
-    void a_plan_survives_its_way_to_a_member() {
+    void plan_survives_a_round_trip_through_command_line_arguments() {
         RunPlan plan = RunPlan.of(List.of("consort", "one", "1024", "5", "window=7", "ring.resilience=2"));
 
         assertEquals(plan, RunPlan.of(plan.toArguments()));
     }
 
     @Test
-    void a_mistyped_option_is_refused_and_not_passed_over() {
+    void mistyped_option_and_unsupported_workload_are_rejected() {
         assertThrows(
                 IllegalArgumentException.class, () -> RunPlan.of(List.of("jgroups-tcp", "all", "1024", "widnow=7")));
         assertThrows(IllegalArgumentException.class, () -> RunPlan.of(List.of("zookeeper", "all", "1024")));
     }
 
     @Test
-    void memory_is_touched_before_every_run_whatever_the_flags() {
+    void heap_is_pre_touched_even_with_custom_jvm_flags() {
         RunPlan plan = RunPlan.of(List.of("ring", "all", "1024", "jvm=-Xmx2g"));
 
         assertTrue(plan.jvmFlags().containsAll(List.of("-Xmx2g", "-XX:+AlwaysPreTouch")));

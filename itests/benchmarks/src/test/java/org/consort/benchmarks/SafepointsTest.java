@@ -26,7 +26,7 @@ class SafepointsTest {
     }
 
     @Test
-    void what_this_jvm_writes_is_understood() throws Exception {
+    void safepoint_log_of_the_current_jdk_is_parsed() throws Exception {
         Path file = folder.resolve("stops");
         long before = System.nanoTime();
         Program.java(List.of(Safepoints.flag(file)), Collecting.class).run().expect(0);
@@ -38,7 +38,7 @@ class SafepointsTest {
     }
 
     @Test
-    void the_longest_stop_and_the_most_of_one_jvm_count_within_the_window() throws Exception {
+    void longest_stop_and_largest_total_per_jvm_count_only_stops_within_the_interval() throws Exception {
         Path one = Files.write(
                 folder.resolve("one"),
                 List.of(

@@ -13,14 +13,14 @@ class SilenceWorkTest {
     }
 
     @Test
-    void an_acknowledged_write_that_one_member_lacks_is_lost() {
+    void acknowledged_write_missing_at_one_member_counts_as_lost() {
         ResultLine line = SilenceWork.compare(keys(0b111), List.of(keys(0b111), keys(0b101)));
 
         assertEquals("acknowledged=3 order=DIFFERS lost=1", line.toString());
     }
 
     @Test
-    void a_write_that_was_not_acknowledged_may_be_there() {
+    void unacknowledged_write_present_at_all_members_is_not_an_error() {
         ResultLine line = SilenceWork.compare(keys(0b011), List.of(keys(0b111), keys(0b111)));
 
         assertEquals("acknowledged=2 order=same lost=0", line.toString());

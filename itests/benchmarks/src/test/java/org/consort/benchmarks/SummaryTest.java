@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class SummaryTest {
 
     @Test
-    void runs_of_one_kind_become_one_line_of_medians() {
+    void runs_with_the_same_parameters_are_summarized_in_one_line_of_medians() {
         Summary summary = new Summary();
         summary.add("peer=a work=all msgs_s=300 order=same lost=0");
         summary.add("disturbed peer=a work=all msgs_s=1");

@@ -95,7 +95,7 @@ class TransportMigrationTest {
     }
 
     @Test
-    void twenty_moves_under_load_are_exactly_once_and_short() throws Exception {
+    void twenty_transport_changes_under_load_deliver_every_message_exactly_once() throws Exception {
         List<Group> groups = three();
         AtomicBoolean over = new AtomicBoolean();
         List<Thread> talkers = new ArrayList<>();
@@ -164,7 +164,7 @@ class TransportMigrationTest {
     }
 
     @Test
-    void a_transport_that_was_left_can_be_closed_and_a_joiner_that_knows_only_the_old_one_gets_in() throws Exception {
+    void joiner_with_a_seed_on_the_old_transport_joins_after_a_transport_change() throws Exception {
         List<Group> groups = three();
         String seed = groups.get(0).view().member("a").orElseThrow().addresses().get("tcp");
         ProtocolStack to = ProtocolStack.of("ring").over("fast");

@@ -33,7 +33,7 @@ class CommandCatalogueTest {
     }
 
     @Test
-    void each_parameter_and_field_is_known_to_the_route() {
+    void route_of_each_command_accepts_all_its_query_parameters_and_body_fields() {
         for (Command command : installed.commands().all()) {
             assertTrue(
                     command.route(installed.routes()).query().containsAll(find("[?&](\\w+)=", command.request)),
@@ -48,7 +48,7 @@ class CommandCatalogueTest {
     }
 
     @Test
-    void a_request_uses_exactly_the_operands_and_options_of_the_usage() {
+    void request_template_uses_exactly_the_operands_and_options_in_the_usage_text() {
         for (Command command : installed.commands().all()) {
             String name = "(--[a-z-]+|\\b[A-Z][A-Z=]+)";
             Set<String> used = new TreeSet<>(find(name, command.request.split(" ", 2)[1] + command.body));

@@ -111,8 +111,7 @@ class BlockingCallsTest {
     }
 
     @Test
-    void a_callback_that_waits_until_its_node_has_left_gets_an_exception_and_one_that_closes_it_ends()
-            throws Exception {
+    void callback_that_waits_for_leave_gets_an_exception_but_can_close_its_node() throws Exception {
         Group group = two().get(0);
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
@@ -137,7 +136,7 @@ class BlockingCallsTest {
     }
 
     @Test
-    void waiting_for_an_object_fails_when_the_node_has_left() throws Exception {
+    void waiting_for_a_service_to_be_ready_fails_after_the_node_is_closed() throws Exception {
         int port = TestHome.freePort();
         Group group = join("a", port, port);
         Services services = group.get(Services.class);
@@ -153,7 +152,7 @@ class BlockingCallsTest {
     /** One that restarts needs the files of the last one. */
     @Test
     @Tag("full")
-    void a_node_can_be_closed_and_started_again_and_again(@TempDir Path folder) throws Exception {
+    void node_can_be_closed_and_restarted_repeatedly(@TempDir Path folder) throws Exception {
         String before = System.setProperty("consort.data", folder.toString());
         try {
             for (int i = 0; i < 60; i++) {
@@ -178,7 +177,7 @@ class BlockingCallsTest {
     }
 
     @Test
-    void a_service_may_notify_its_caller_without_waiting() throws Exception {
+    void service_can_call_back_its_calling_service_asynchronously() throws Exception {
         int port = TestHome.freePort();
         Services services = join("a", port, port).get(Services.class);
         Countdown outer = services.proxy(Countdown.class, "outer");
@@ -198,7 +197,7 @@ class BlockingCallsTest {
     }
 
     @Test
-    void a_service_that_calls_itself_is_refused_and_still_answers_others() throws Exception {
+    void call_from_a_service_to_itself_is_rejected_and_other_calls_still_succeed() throws Exception {
         int port = TestHome.freePort();
         Services services = join("a", port, port).get(Services.class);
         Countdown proxy = services.proxy(Countdown.class, "countdown");
@@ -223,7 +222,7 @@ class BlockingCallsTest {
     }
 
     @Test
-    void more_services_than_there_are_workers_call_another_one() throws Exception {
+    void nested_service_calls_complete_when_callers_outnumber_the_worker_threads() throws Exception {
         int port = TestHome.freePort();
         Services services = join("a", port, port).get(Services.class);
         services.replicate(Text.class, "journal", text -> "noted " + text)
@@ -250,7 +249,7 @@ class BlockingCallsTest {
     }
 
     @Test
-    void all_calls_of_a_busy_node_are_answered_when_it_closes() throws Exception {
+    void all_pending_calls_complete_when_a_busy_node_closes() throws Exception {
         Group group = two().get(1);
         Database database = group.get(Database.class);
         database.create("t").get(60, TimeUnit.SECONDS);

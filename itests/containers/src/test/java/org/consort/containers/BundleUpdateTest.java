@@ -29,7 +29,7 @@ class BundleUpdateTest {
 
     @Test
     @Tag("soak")
-    void a_protocol_with_a_leader_is_replaced_20_times_under_load() throws Exception {
+    void leader_based_protocol_is_replaced_20_times_under_load() throws Exception {
         replaces("consort-quorum", home -> home.addToGroup("protocol = quorum"));
     }
 
@@ -40,7 +40,7 @@ class BundleUpdateTest {
 
     @Test
     @Tag("soak")
-    void an_engine_with_its_own_threads_is_replaced_10_times_under_load() throws Exception {
+    void ratis_protocol_with_its_own_threads_is_replaced_10_times_under_load() throws Exception {
         // With a small log, the later members get snapshots, which start Ratis's static timers.
         replaces("consort-ratis", TIMES / 2, home -> {
             home.deploy(Jars.ratis());
@@ -55,7 +55,7 @@ class BundleUpdateTest {
 
     @Test
     @Tag("soak")
-    void a_transport_that_maps_files_and_has_a_driver_is_replaced_20_times_under_load() throws Exception {
+    void aeron_transport_with_mapped_files_and_a_driver_is_replaced_20_times_under_load() throws Exception {
         replaces("consort-aeron", home -> home.useTransport("aeron"));
     }
 

@@ -63,7 +63,7 @@ class CallbackFuturesTest {
     }
 
     @Test
-    void an_inline_handler_cannot_wait() throws Exception {
+    void inline_handler_that_blocks_on_a_group_call_gets_an_exception() throws Exception {
         try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", "0"))) {
             Group group = node.join(GroupSettings.named("inline"));
             group.joined().get(60, TimeUnit.SECONDS);

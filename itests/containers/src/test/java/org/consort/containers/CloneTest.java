@@ -46,7 +46,7 @@ class CloneTest {
     private Path tools;
 
     @BeforeEach
-    void clone_and_tools() throws IOException {
+    void create_fake_clone_and_link_shell_tools() throws IOException {
         clone = Files.createDirectories(folder.toRealPath().resolve("clone"));
         tools = Files.createDirectories(folder.resolve("tools"));
         for (String part : List.of("distribution", "api", "protocols", "transports", "abstractions", "elsewhere")) {
@@ -68,7 +68,7 @@ class CloneTest {
     }
 
     @Test
-    void what_is_missing_is_named_with_the_package_that_has_it() throws Exception {
+    void missing_build_tool_is_reported_with_the_package_that_provides_it() throws Exception {
         run("demo").expect(1).prints("no JDK of version 17 or later").prints("openjdk-17-jdk-headless");
 
         tool("java", JAVA);
@@ -77,7 +77,7 @@ class CloneTest {
     }
 
     @Test
-    void it_builds_once_and_runs_where_it_was_called() throws Exception {
+    void script_builds_only_once_and_runs_in_the_callers_working_directory() throws Exception {
         tool("java", JAVA);
         tool("javac", JAVA);
         tool("mvn", MAVEN);

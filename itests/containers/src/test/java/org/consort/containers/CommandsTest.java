@@ -138,7 +138,7 @@ class CommandsTest {
     private static final String VOLATILE = "(group statistics|agree propose|feature (install|remove)).*";
 
     @Test
-    void every_command_has_the_same_result_through_each_entrance(@TempDir Path folder) throws Exception {
+    void every_command_has_the_same_result_in_shell_command_line_and_http(@TempDir Path folder) throws Exception {
         TestHome home = TestHome.make(folder, "a").get(0);
         int port = TestHome.freePort();
         home.configure("org.consort.http", "port = " + port);

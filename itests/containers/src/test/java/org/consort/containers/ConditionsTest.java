@@ -22,7 +22,7 @@ class ConditionsTest extends ContainerFixture {
     private final BlockingQueue<String> starts = new SynchronousQueue<>();
 
     @Test
-    void a_singleton_stops_before_its_successor_starts_and_needs_no_bundle_at_the_others() throws Exception {
+    void singleton_stops_before_its_successor_starts_and_other_members_need_not_have_its_bundle() throws Exception {
         homes = TestHome.make(folder, "idle", "a", "b");
         Path jar = Jars.conditional(folder, "billing", "1.5", "consort/test/leader/billing");
         start(homes.get(0));

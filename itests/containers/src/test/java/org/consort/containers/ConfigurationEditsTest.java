@@ -40,7 +40,7 @@ class ConfigurationEditsTest extends ContainerFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void no_edit_costs_state_or_changes_a_file(int nodes) throws Exception {
+    void no_configuration_edit_loses_state_or_makes_the_node_rewrite_a_file(int nodes) throws Exception {
         form("a", "b", "c");
         edited = homes.subList(3 - nodes, 3);
         invalidEditsAndCorrections();
@@ -121,7 +121,7 @@ class ConfigurationEditsTest extends ContainerFixture {
     }
 
     @Test
-    void stale_lines_undo_nothing_and_a_restart_of_all_nodes_keeps_the_stack() throws Exception {
+    void outdated_configuration_lines_do_not_revert_the_stack_even_after_a_full_restart() throws Exception {
         form("a", "b");
         TestHome a = homes.get(0);
         TestHome b = homes.get(1);
@@ -152,7 +152,8 @@ class ConfigurationEditsTest extends ContainerFixture {
     }
 
     @Test
-    void a_stronger_security_level_applies_despite_an_invalid_line_and_outlasts_a_missing_line() throws Exception {
+    void stronger_security_level_applies_despite_an_invalid_line_and_stays_when_its_setting_is_removed()
+            throws Exception {
         form("a");
         TestHome home = homes.get(0);
         EmbeddedContainer node = running.get(home);
@@ -172,7 +173,7 @@ class ConfigurationEditsTest extends ContainerFixture {
     }
 
     @Test
-    void a_refused_security_edit_is_a_condition_and_a_missing_list_of_operators_is_refused() throws Exception {
+    void rejected_security_edit_shows_in_status_and_removing_the_operators_setting_is_rejected() throws Exception {
         form("a");
         TestHome home = homes.get(0);
         EmbeddedContainer node = running.get(home);
@@ -189,7 +190,7 @@ class ConfigurationEditsTest extends ContainerFixture {
     }
 
     @Test
-    void mistakes_in_the_first_files_are_corrected_without_a_restart() throws Exception {
+    void errors_in_the_initial_configuration_can_be_corrected_without_a_restart() throws Exception {
         TestHome home = singleHome();
         String tcp = append(home, TCP, "lops = 2");
         String group = append(home, GROUP, "protocl = ring");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ConfigurationFilesTest extends ContainerFixture {
 
     @Test
-    void files_are_utf_8_and_those_that_are_gone_or_invalid_do_not_outlive_a_restart() throws Exception {
+    void configuration_is_read_as_utf_8_and_deleted_or_invalid_files_do_not_apply_after_a_restart() throws Exception {
         TestHome home = singleHome();
         home.configure("org.consort.node", "\ufeffname = a", "properties = city=Köln");
         home.configure("org.consort.group-gone", "\ufeff# A comment", "name = gone");

@@ -135,7 +135,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void regions_show_their_sizes_and_agreements_any_kind_of_value() throws Exception {
+    void regions_show_their_sizes_and_agreements_show_values_of_any_kind() throws Exception {
         node.showList("regions", """
                 {"name": "grid", "bytes": 64000000000, "allocatedBytes": 0}
                 """);
@@ -161,7 +161,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void a_warning_of_a_group_that_continues_is_shown() throws Exception {
+    void warning_is_shown_for_a_group_that_is_still_active() throws Exception {
         ObjectNode pulse = CannedNode.pulse("ring", THREE);
         pulse.withObject("/group").put("why", "another group with this name is running, with x");
         open(pulse);
@@ -174,7 +174,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void a_refusal_disarms_the_button() throws Exception {
+    void rejected_stack_change_disables_the_switch_button() throws Exception {
         open(CannedNode.pulse("ring", THREE));
         browser.click("#stack label", "quorum");
         browser.click("#stack button", "Switch to quorum over tcp");
@@ -188,7 +188,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void a_change_without_an_answer_in_time_is_not_called_refused() throws Exception {
+    void stack_change_that_times_out_is_shown_as_unknown_outcome() throws Exception {
         open(CannedNode.pulse("ring", THREE));
         node.refuse(504, "the request may have been executed, or may still be");
         browser.click("#stack label", "quorum");
@@ -199,7 +199,7 @@ class ConsolePageTest {
 
     @ParameterizedTest
     @CsvSource({"ring, 3", "ring, 8", "ring, 20", "ring, 60", "quorum, 3", "quorum, 20", "quorum, 60"})
-    void members_are_distinguishable_at_any_width_and_in_the_dark(String protocol, int count) throws Exception {
+    void members_are_distinguishable_at_any_width_and_in_the_dark_theme(String protocol, int count) throws Exception {
         List<String> pods = pods(count + 5);
         ObjectNode pulse = CannedNode.pulse(protocol, pods.subList(0, count));
         ObjectNode view = pulse.withArray("/events").addObject();
@@ -217,7 +217,7 @@ class ConsolePageTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 20, 60})
-    void dialogs_and_groups_in_trouble_are_legible_at_any_width_and_in_the_dark(int count) throws Exception {
+    void dialogs_and_unhealthy_groups_are_legible_at_any_width_and_in_the_dark_theme(int count) throws Exception {
         List<String> pods = pods(count);
         String missing = String.join(", ", pods.subList(count / 2, count));
         ObjectNode pulse = CannedNode.pulse("quorum", pods);
@@ -277,7 +277,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void a_token_outside_of_the_drawing_does_not_widen_the_page() throws Exception {
+    void ring_token_drawn_outside_the_figure_does_not_widen_the_page() throws Exception {
         open(CannedNode.pulse("ring", THREE));
         browser.await("#table", "c");
         browser.widthAt(390);
@@ -286,7 +286,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void the_consoles_of_other_members_are_a_click_away_also_when_this_node_is_gone() throws Exception {
+    void page_links_to_the_consoles_of_other_members_even_when_this_node_is_down() throws Exception {
         ObjectNode pulse = CannedNode.pulse("ring", List.of("a", "b", "c", "d"));
         pulse.withObject("/group/members/2/properties").put("console", "https://c.example.org/");
         pulse.withObject("/group/members/3/properties").put("console", "javascript:alert(1)");

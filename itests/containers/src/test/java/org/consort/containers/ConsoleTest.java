@@ -28,7 +28,7 @@ class ConsoleTest extends ContainerFixture {
             List.of("<img src=x onerror=alert(1)>", "\"'&limit=1#%", "\u202egnp.exe", "W".repeat(250));
 
     @Test
-    void a_person_switches_the_stack_and_sees_a_death_the_locks_and_a_blocked_group() throws Exception {
+    void user_switches_the_stack_and_sees_a_member_crash_the_locks_and_a_blocked_group() throws Exception {
         int port = TestHome.freePort();
         // Before the containers: without a browser there is nothing to start them for.
         try (Browser browser = new Browser()) {

@@ -27,12 +27,12 @@ class ConsortScriptTest {
     private Path folder;
 
     @Test
-    void help_lists_the_verbs() throws Exception {
+    void help_lists_the_commands() throws Exception {
         ConsortScript.run("help").expect(0).prints("start").prints("demo");
     }
 
     @Test
-    void an_unknown_verb_or_option_is_named() throws Exception {
+    void error_message_names_the_unknown_command_or_option() throws Exception {
         ConsortScript.run("strat").expect(2).prints("unknown command 'strat'").prints("closest match: start");
         ConsortScript.run("group", "membres").expect(2).prints("'membres'; closest match: members");
         ConsortScript.run("group", "list", "--jsn").expect(2).prints("closest match: --json");
@@ -47,7 +47,7 @@ class ConsortScriptTest {
     }
 
     @Test
-    void a_java_that_is_missing_or_too_old_is_named() throws Exception {
+    void missing_or_outdated_java_is_reported() throws Exception {
         ConsortScript.run(Map.of("JAVA_HOME", "/nowhere"), "status").expect(1).prints("JAVA_HOME is '/nowhere'");
         Path java = Files.createDirectories(folder.resolve("old/bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\necho 'openjdk version \"11.0.2\"' >&2\n");
@@ -60,7 +60,7 @@ class ConsortScriptTest {
     }
 
     @Test
-    void a_new_home_has_the_name_the_port_and_the_seeds_that_were_asked_for() throws Exception {
+    void new_home_has_the_requested_name_port_and_seeds() throws Exception {
         Path home = folder.resolve("new");
         String[] words = {
             "create",
@@ -86,7 +86,7 @@ class ConsortScriptTest {
     }
 
     @Test
-    void a_port_or_name_that_is_invalid_is_refused_before_a_home_is_made() throws Exception {
+    void invalid_port_or_name_is_rejected_before_the_home_is_created() throws Exception {
         String home = folder.resolve("new").toString();
         for (String port : new String[] {"abc", "99999", "0", "1234567890123"}) {
             ConsortScript.run("create", "--home", home, "--port", port)
@@ -101,7 +101,7 @@ class ConsortScriptTest {
     }
 
     @Test
-    void a_home_that_would_lack_its_secrets_is_not_made() throws Exception {
+    void home_is_not_created_if_the_secrets_file_is_unreadable() throws Exception {
         Path home = folder.resolve("new");
         ConsortScript.run("create", "--home", home.toString(), "--secrets", "/nowhere")
                 .expect(1)
@@ -123,7 +123,7 @@ class ConsortScriptTest {
     }
 
     @Test
-    void a_file_of_secrets_that_is_in_the_new_home_already_is_kept() throws Exception {
+    void existing_secrets_file_in_a_new_home_is_not_overwritten() throws Exception {
         Path home = Files.createDirectory(folder.resolve("new"));
         Path secrets = Files.writeString(home.resolve("secrets"), "k7 = 0123456789012345678901234567890123\n");
 
@@ -138,7 +138,7 @@ class ConsortScriptTest {
 
     /** It was once taken for a new folder, and deleted with all that was in it. */
     @Test
-    void a_folder_that_is_no_home_in_the_end_keeps_its_files() throws Exception {
+    void failed_create_keeps_the_existing_files_in_the_target_folder() throws Exception {
         Path file = Files.createFile(
                 Files.createDirectory(folder.resolve("precious")).resolve("thesis"));
 
@@ -150,7 +150,7 @@ class ConsortScriptTest {
     }
 
     @Test
-    void a_home_is_made_once_however_many_try() throws Exception {
+    void only_one_of_several_concurrent_creates_of_a_home_succeeds() throws Exception {
         String home = folder.resolve("new").toString();
         Callable<Result> create = () -> ConsortScript.run("create", "--home", home);
         ExecutorService terminals = Executors.newFixedThreadPool(4);
@@ -168,14 +168,14 @@ class ConsortScriptTest {
     }
 
     @Test
-    void a_home_that_cannot_be_made_is_reported() throws Exception {
+    void failure_to_create_a_home_is_reported() throws Exception {
         Path file = Files.createFile(folder.resolve("file"));
 
         ConsortScript.run("start", "--home", file.toString()).expect(1).prints("cannot create a home in " + file);
     }
 
     @Test
-    void a_home_that_another_user_has_made_in_a_shared_folder_is_refused() throws Exception {
+    void home_owned_by_another_user_in_a_shared_folder_is_rejected() throws Exception {
         assertTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
         Files.setAttribute(folder, "unix:mode", 01777);
         Path home = Files.createDirectory(folder.resolve("h"));
@@ -195,7 +195,7 @@ class ConsortScriptTest {
     }
 
     @Test
-    void a_home_that_is_not_running_is_no_error_to_stop() throws Exception {
+    void stopping_a_container_that_is_not_running_succeeds() throws Exception {
         String home = folder.resolve("h").toString();
 
         ConsortScript.run("stop", "--home", home).expect(0).prints("not running");
@@ -205,7 +205,7 @@ class ConsortScriptTest {
 
     @Test
     @Tag("full")
-    void every_command_has_help_and_is_completed(@TempDir Path empty) throws Exception {
+    void every_command_has_help_and_tab_completion(@TempDir Path empty) throws Exception {
         ConsortScript.run("--version").expect(0).prints("consort " + System.getProperty("consort.version"));
         Map<String, String> noHome =
                 Map.of("CONSORT_HOME", empty.resolve("home").toString());

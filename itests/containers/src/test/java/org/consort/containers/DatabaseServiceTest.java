@@ -18,7 +18,7 @@ class DatabaseServiceTest extends ContainerFixture {
     private static final int TIMES = Integer.getInteger("consort.replacements", 20) / 2;
 
     @Test
-    void a_database_is_a_service_of_its_group_and_loses_nothing_while_its_bundle_is_replaced() throws Exception {
+    void database_service_loses_no_data_while_its_bundle_is_replaced() throws Exception {
         Path jar = Jars.databaseLoad(folder);
         for (TestHome home : TestHome.make(folder, "a", "b", "c")) {
             embed(home, jar).awaitService("org.consort.database.Database", "(consort.group=test)");

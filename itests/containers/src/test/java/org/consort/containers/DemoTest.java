@@ -19,7 +19,7 @@ class DemoTest {
     private Path folder;
 
     @Test
-    void every_line_arrives_once_at_all_members_whatever_happens_to_some() throws Exception {
+    void every_line_is_delivered_once_at_all_members_despite_faults_and_protocol_changes() throws Exception {
         Path input = text(3000);
 
         Result demo = ConsortScript.run(
@@ -43,7 +43,7 @@ class DemoTest {
     }
 
     @Test
-    void a_wrong_option_is_named() throws Exception {
+    void invalid_option_is_reported() throws Exception {
         ConsortScript.run("demo", "--membres", "3").expect(1).prints("unknown option '--membres'");
         ConsortScript.run("demo", "--members", "2").expect(1).prints("from 3 to 9");
         ConsortScript.run("demo", "--members", "3.5").expect(1).prints("must be an integer");

@@ -22,7 +22,7 @@ class DeployTest extends ContainerFixture {
     private static final String NAME = "consort-ring";
 
     @Test
-    void a_newer_jar_takes_the_place_of_its_bundle_under_load_and_gives_it_back() throws Exception {
+    void newer_jar_replaces_its_bundle_under_load_and_deleting_the_jar_restores_the_original() throws Exception {
         try (ContainerGroup group = new ContainerGroup(folder, "a", "b")) {
             String self = group.ask(1, "report").get("self");
             String version = version(group);
@@ -41,7 +41,7 @@ class DeployTest extends ContainerFixture {
     }
 
     @Test
-    void a_jar_that_is_broken_or_old_or_lacks_something_changes_nothing_and_is_reported() throws Exception {
+    void truncated_outdated_or_unresolvable_jar_is_reported_and_not_installed() throws Exception {
         try (ContainerGroup group = new ContainerGroup(folder, "a", "b")) {
             String version = version(group);
             Path jar = Jars.of(NAME);

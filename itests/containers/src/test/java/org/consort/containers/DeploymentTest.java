@@ -153,7 +153,7 @@ class DeploymentTest {
     }
 
     @Test
-    void the_files_for_kubernetes_agree_with_each_other() throws Exception {
+    void kubernetes_manifest_and_containerfile_are_consistent() throws Exception {
         KubernetesManifest manifest = new KubernetesManifest();
         Object labels = manifest.get("StatefulSet", "spec", "template", "metadata", "labels");
         assertEquals(labels, manifest.get("Service", "spec", "selector"));
@@ -181,7 +181,7 @@ class DeploymentTest {
     }
 
     @Test
-    void what_the_image_and_the_unit_run_is_in_the_distribution() throws Exception {
+    void paths_in_the_containerfile_and_the_systemd_unit_exist_in_the_distribution() throws Exception {
         Pattern path = Pattern.compile(INSTALLED + "/([a-zA-Z/.]+)");
         for (String file : List.of("container/Containerfile", "systemd/consort.service")) {
             Matcher named = path.matcher(shipped(file));
@@ -194,7 +194,7 @@ class DeploymentTest {
 
     /** The runbooks say {@code kubectl exec POD -- consort ...}. */
     @Test
-    void the_image_has_the_command_on_its_path() throws Exception {
+    void container_image_has_the_consort_command_on_its_path() throws Exception {
         Matcher path = Pattern.compile("(?m)^ENV (PATH=.*)$").matcher(shipped("container/Containerfile"));
         assertTrue(path.find());
         String distribution = ConsortScript.distribution().toAbsolutePath().toString();

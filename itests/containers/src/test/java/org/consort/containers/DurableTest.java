@@ -28,7 +28,7 @@ class DurableTest extends ContainerFixture {
 
     @Test
     @Tag("soak")
-    void a_group_outlives_kill_9_of_all_its_containers() throws Exception {
+    void durable_group_survives_kill_9_of_all_its_containers() throws Exception {
         homes = TestHome.create(folder, "a", "b", "c", "d", "e");
 
         for (TestHome home : homes) {

@@ -17,7 +17,7 @@ class EquilibriumServiceTest extends ContainerFixture {
     private static final int TIMES = Integer.getInteger("consort.replacements", 20) / 5;
 
     @Test
-    void members_agree_through_a_service_of_their_group_while_its_bundle_is_replaced() throws Exception {
+    void members_reach_agreement_while_the_equilibrium_bundle_is_replaced() throws Exception {
         Path jar = Jars.equilibriumLoad(folder);
         for (TestHome home : TestHome.make(folder, "a", "b", "c")) {
             embed(home, jar).awaitService("org.consort.equilibrium.Equilibrium", "(consort.group=test)");

@@ -35,7 +35,7 @@ class EtcdDefaultStackTest extends ContainerFixture {
     }
 
     @Test
-    void keys_are_on_disk_by_default_until_the_operator_gives_that_up() throws Exception {
+    void keys_are_durable_by_default_until_the_operator_switches_to_memory_storage() throws Exception {
         start(1);
         post("put", KEY_AND_VALUE);
         home.kill();
@@ -54,7 +54,7 @@ class EtcdDefaultStackTest extends ContainerFixture {
     }
 
     @Test
-    void a_configured_protocol_stays_and_causes_a_warning() throws Exception {
+    void explicitly_configured_ring_protocol_is_kept_and_logs_a_warning() throws Exception {
         home.addToGroup("protocol = ring");
         start(1);
         post("put", KEY_AND_VALUE);

@@ -58,19 +58,19 @@ class EtcdTest {
     }
 
     @AfterEach
-    void stop_them() throws Exception {
+    void stop_the_nodes() throws Exception {
         consortEtcd("stop");
     }
 
     @Test
-    void every_subcommand_prints_what_is_recorded() throws Exception {
+    void output_of_every_etcdctl_subcommand_matches_the_recorded_session() throws Exception {
         assertEquals(
                 Files.readString(SESSION.resolveSibling("etcdctl-session.txt")),
                 run(SESSION.toString()).expect(0).output());
     }
 
     @Test
-    void keys_leases_and_users_survive_the_death_of_all_nodes_and_http_has_the_same_rows() throws Exception {
+    void keys_leases_and_users_survive_a_crash_of_all_nodes_and_http_access_to_them_needs_a_token() throws Exception {
         String lease =
                 run("etcdctl", "lease", "grant", "600").expect(0).output().split(" ", 3)[1];
         run("etcdctl", "put", "greeting", "hello", "--lease=" + lease).expect(0);

@@ -84,7 +84,7 @@ class FailedRequestsTest {
     }
 
     @Test
-    void a_transaction_that_reads_a_mistyped_table_is_rejected_like_one_that_writes_it() throws Exception {
+    void transaction_that_reads_an_unknown_table_is_rejected_with_no_such_table() throws Exception {
         Database database = joined().get(Database.class);
 
         RejectedException rejected =
@@ -130,7 +130,7 @@ class FailedRequestsTest {
     }
 
     @Test
-    void the_cause_of_a_failed_transaction_is_what_its_body_threw() throws Exception {
+    void failed_transaction_has_the_exception_from_its_body_as_cause() throws Exception {
         IOException thrown = new IOException("the price list is missing");
 
         RejectedException rejected =
@@ -157,7 +157,7 @@ class FailedRequestsTest {
     }
 
     @Test
-    void busy_is_retryable_and_has_neither_a_stack_trace_nor_a_wrapper() throws Exception {
+    void busy_exception_is_retryable_has_no_stack_trace_and_is_not_wrapped() throws Exception {
         Group group = joined();
         CompletableFuture<Boolean> resumed = new CompletableFuture<Boolean>().orTimeout(60, TimeUnit.SECONDS);
         group.listen(new GroupListener() {
@@ -182,7 +182,7 @@ class FailedRequestsTest {
     }
 
     @Test
-    void requests_before_the_first_join_fail_with_advice() {
+    void requests_before_the_first_join_fail_with_a_hint_to_wait_for_joined() {
         Group group = neverJoined();
         Database database = group.get(Database.class);
         Control control = group.get(Control.class);
@@ -212,7 +212,7 @@ class FailedRequestsTest {
     }
 
     @Test
-    void calls_without_a_future_fail_with_the_same_advice() {
+    void synchronous_calls_before_the_first_join_fail_with_a_hint_to_wait_for_joined() {
         Group group = neverJoined();
         Database database = group.get(Database.class);
         Region region = Session.on(group.get(Memory.class)).region("r");
@@ -232,7 +232,7 @@ class FailedRequestsTest {
     }
 
     @Test
-    void joined_fails_if_the_node_leaves_first() throws Exception {
+    void joined_future_fails_if_the_node_leaves_before_it_has_joined() throws Exception {
         Group group = neverJoined();
 
         result(group.leave());

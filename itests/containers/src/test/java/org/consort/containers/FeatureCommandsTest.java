@@ -169,7 +169,7 @@ class FeatureCommandsTest {
     }
 
     @Test
-    void only_a_program_with_an_operators_token_deploys_or_reads_a_document() throws Exception {
+    void deploying_or_reading_a_feature_document_needs_an_operator_token_and_browsers_cannot_deploy() throws Exception {
         send(401, request("POST", "/features", SECRET_FEATURE, ""));
         send(401, request("POST", "/features?dryRun=true&progress=true", SECRET_FEATURE, ""));
         send(403, request("POST", "/features", SECRET_FEATURE, "w" + TOKEN));
@@ -229,7 +229,7 @@ class FeatureCommandsTest {
 
     /** The tutorial's test installs the file. */
     @Test
-    void the_manual_begins_with_the_feature_that_the_tutorial_installs() throws IOException {
+    void features_guide_and_tutorial_both_contain_the_template_feature() throws IOException {
         String feature = Files.readString(DOCS.resolve("templates/feature/checks.json"));
 
         assertTrue(feature.lines().count() <= 10);

@@ -88,7 +88,7 @@ class FeaturesTest {
     }
 
     @Test
-    void a_requirement_that_one_member_lacks_leaves_no_bundle_anywhere() throws Exception {
+    void feature_that_does_not_resolve_at_one_member_is_rolled_back_at_all_members() throws Exception {
         TestFeature callers = callers().where("role=worker");
         oldest.deploy("install", callers, "").result().expect(0);
         TestFeature reader = next("reader").importing(Jars.LOAD);
@@ -112,7 +112,7 @@ class FeaturesTest {
     }
 
     @Test
-    void a_model_in_a_feature_is_refused_by_name() throws Exception {
+    void model_inside_a_feature_is_refused_and_its_name_is_logged() throws Exception {
         TestFeature carrier = next("carrier").providingModel();
 
         oldest.deploy("install", carrier, "").result().expect(0);
@@ -136,7 +136,7 @@ class FeaturesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BLOCK", "IGNORE_INTERRUPTS"})
-    void an_activator_that_blocks_ends_in_a_rollback(Behaviour blocking) throws Exception {
+    void blocking_activator_causes_a_rollback(Behaviour blocking) throws Exception {
         TestFeature next = next("shop");
         Path order = middle.order(next, blocking);
 
@@ -153,7 +153,8 @@ class FeaturesTest {
     }
 
     @Test
-    void a_deployment_ends_without_its_submitter_which_carries_out_the_decision_before_it_is_ready() throws Exception {
+    void deployment_commits_after_its_submitter_crashes_and_the_submitter_applies_it_before_it_is_ready()
+            throws Exception {
         TestFeature next = next("shop");
         Path first = youngest.order(next, BLOCK);
         Path absent = oldest.order(next, BLOCK);
@@ -183,7 +184,7 @@ class FeaturesTest {
     }
 
     @Test
-    void a_member_that_is_killed_with_the_new_version_returns_with_the_previous_one() throws Exception {
+    void member_killed_during_an_update_restarts_with_the_previous_version_and_its_data() throws Exception {
         for (Path area : dataAreas(youngest)) {
             Files.writeString(Files.createDirectories(area).resolve("orders"), "two chairs");
         }

@@ -24,7 +24,7 @@ class FelixWebConsoleTest extends ContainerFixture {
     private static final String GROUP = "etc/org.consort.group-" + TestHome.GROUP + ".cfg";
 
     @Test
-    void a_stack_that_is_picked_in_its_configuration_page_is_adopted_by_the_group() throws Exception {
+    void stack_selected_on_the_configuration_page_is_adopted_by_the_group() throws Exception {
         int port = TestHome.freePort();
         String address = "127.0.0.1:" + port + "/system/console/";
         // Before the containers: without a browser there is nothing to start them for.

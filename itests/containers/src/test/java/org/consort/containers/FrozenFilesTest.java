@@ -117,7 +117,7 @@ class FrozenFilesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void a_node_continues_from_the_log(Path release) throws Exception {
+    void node_recovers_from_the_log_of_each_release(Path release) throws Exception {
         copy(release.resolve(LOG), log);
 
         assertServesEverything();
@@ -125,7 +125,7 @@ class FrozenFilesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void a_node_restores_the_backup(Path release) throws Exception {
+    void node_restores_the_backup_of_each_release(Path release) throws Exception {
         Files.copy(release.resolve("backup"), log.resolve("backup"));
 
         assertServesEverything();
@@ -137,7 +137,8 @@ class FrozenFilesTest {
         ".snapshot, CNSTSNP2,         CNSTSNP3",
         "backup,    Consort backup 1, Consort backup 2"
     })
-    void a_newer_file_is_refused_by_name_and_stays_as_it_is(String suffix, String ours, String newer) throws Exception {
+    void file_in_a_newer_format_is_rejected_with_the_format_name_and_left_unchanged(
+            String suffix, String ours, String newer) throws Exception {
         Path release = RELEASES.resolve("0.1");
         copy(suffix.equals("backup") ? release : release.resolve(LOG), log);
         // Nothing but its first bytes need be familiar.
@@ -147,7 +148,7 @@ class FrozenFilesTest {
     }
 
     @Test
-    void a_newer_state_of_the_group_is_refused_by_name() throws Exception {
+    void group_state_in_a_newer_format_is_rejected_with_the_format_name() throws Exception {
         // The version follows the length of the first piece.
         rewriteSnapshot(
                 content -> content.substring(0, Integer.BYTES) + (char) 99 + content.substring(Integer.BYTES + 1));
@@ -156,7 +157,7 @@ class FrozenFilesTest {
     }
 
     @Test
-    void a_newer_state_of_a_model_is_refused_by_name() throws Exception {
+    void model_state_in_a_newer_format_is_rejected_with_the_format_name() throws Exception {
         // CDB4, in little-endian order
         rewriteSnapshot(content -> content.replace("4BDC", "5BDC"));
 
@@ -165,7 +166,7 @@ class FrozenFilesTest {
 
     @Test
     @EnabledIfSystemProperty(named = "consort.freeze", matches = "\\d+\\.\\d+")
-    void writes_the_files_of_a_release() throws Exception {
+    void generate_the_frozen_log_and_backup_for_a_new_release() throws Exception {
         Path release = Files.createDirectory(RELEASES.resolve(System.getProperty("consort.freeze")));
         try (Node node = start(data.resolve("first"));
                 OutputStream backup = Files.newOutputStream(log.resolve("backup"))) {

@@ -85,7 +85,7 @@ class FullDiskDeploymentTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {0, 1_000_000, 4_000_000})
-    void before_the_bundles_are_installed(int freeBytes) throws Exception {
+    void update_rolls_back_if_a_disk_is_full_before_the_bundles_are_installed(int freeBytes) throws Exception {
         try (RandomAccessFile filler = new RandomAccessFile(fill(youngest).toFile(), "rw")) {
             filler.setLength(filler.length() - freeBytes);
         }
@@ -98,21 +98,21 @@ class FullDiskDeploymentTest {
     }
 
     @Test
-    void before_the_member_starts_the_new_version() throws Exception {
+    void members_run_the_same_version_if_a_disk_fills_before_its_member_starts_the_new_version() throws Exception {
         Result result = updateAndFill(youngest, oldest);
 
         assertRunsAlsoAfterRestart(result.code() == 0 ? next : previous, oldest);
     }
 
     @Test
-    void before_the_commit() throws Exception {
+    void update_commits_if_a_disk_fills_just_before_the_commit() throws Exception {
         updateAndFill(oldest, youngest).expect(0);
 
         assertRunsAlsoAfterRestart(next, youngest);
     }
 
     @Test
-    void before_the_rollback() throws Exception {
+    void rollback_succeeds_if_a_disk_fills_just_before_the_rollback() throws Exception {
         oldest.order(next, Behaviour.THROW);
 
         updateAndFill(oldest, youngest).expect(1).prints("rolled back: " + oldest + ": ");

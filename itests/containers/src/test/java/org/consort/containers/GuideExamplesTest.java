@@ -51,7 +51,7 @@ class GuideExamplesTest {
     }
 
     @Test
-    void the_members_end_when_the_command_is_killed() throws Exception {
+    void member_processes_exit_when_the_example_command_is_killed() throws Exception {
         try (NodeProcess command = start("database")) {
             awaitOutput("kill -9");
             assertEquals(3, command.process().children().count());
@@ -61,7 +61,7 @@ class GuideExamplesTest {
     }
 
     @Test
-    void the_rod_is_as_warm_as_in_a_sequential_computation() throws Exception {
+    void memory_example_computes_the_same_temperature_as_a_sequential_program() throws Exception {
         double[] rod = new double[32];
         rod[0] = 100;
         for (int step = 0; step < 300; step++) {
@@ -76,7 +76,7 @@ class GuideExamplesTest {
     }
 
     @Test
-    void no_record_is_trimmed_that_a_reader_still_needs() throws Exception {
+    void equilibrium_example_never_trims_a_record_that_a_reader_still_needs() throws Exception {
         assertEquals("all 2000 records can be deleted", runAndKill("equilibrium", "read 1000,"));
 
         Map<String, Long> lastStarts = new HashMap<>();
@@ -97,7 +97,7 @@ class GuideExamplesTest {
     }
 
     @Test
-    void an_unknown_name_is_answered_with_the_known_ones() throws Exception {
+    void unknown_example_name_fails_and_lists_the_known_names() throws Exception {
         ConsortScript.run("example", "databse").expect(1).prints("database");
     }
 

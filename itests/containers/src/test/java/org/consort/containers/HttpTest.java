@@ -100,7 +100,7 @@ class HttpTest extends ContainerFixture {
     }
 
     @Test
-    void a_message_or_call_that_is_tried_again_after_its_node_was_killed_counts_once() throws Exception {
+    void message_or_call_retried_after_its_node_was_killed_takes_effect_once() throws Exception {
         start("a", "b", "c");
         provideNotes(0);
         provideNotes(1);
@@ -134,7 +134,7 @@ class HttpTest extends ContainerFixture {
     }
 
     @Test
-    void every_example_of_the_manual_is_answered_as_specified() throws Exception {
+    void response_to_every_documented_example_conforms_to_the_openapi_contract() throws Exception {
         start("a", "b", "c");
         OpenApiContract openApi = new OpenApiContract(DOCS.resolve("openapi.yaml"));
         List<Curl> examples = Curl.in(DOCS.resolve("reference/http.md"));
@@ -166,7 +166,7 @@ class HttpTest extends ContainerFixture {
     }
 
     @Test
-    void a_token_with_a_role_gives_no_other_rights() throws Exception {
+    void token_grants_only_the_rights_of_its_role() throws Exception {
         start("a");
         String[] paths = {"", "/statistics", "/tables/stock/rows", "/events", "/services", "/jobs", "/jobs/none/output"
         };

@@ -61,7 +61,7 @@ class JavadocExampleTest {
     }
 
     @Test
-    void the_example_is_the_documented_one() throws IOException {
+    void tested_example_is_identical_to_the_javadoc_example() throws IOException {
         String page = Files.readString(Path.of("../../api/src/main/java/org/consort/service/Services.java"));
         int begin = page.indexOf("<pre>{@code") + "<pre>{@code".length();
         String example = page.substring(begin, page.indexOf("}</pre>", begin)).replace("\n * ", "\n");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class MemoryProcessesTest extends ContainerFixture {
 
     @Test
-    void the_shell_reads_and_writes_and_nothing_is_lost_with_a_member_that_is_killed() throws Exception {
+    void shell_reads_and_writes_memory_and_no_data_is_lost_when_a_member_is_killed() throws Exception {
         homes = TestHome.make(folder, "a", "b", "c");
         for (TestHome home : homes) {
             home.run("start", "--wait", "60").expect(0);

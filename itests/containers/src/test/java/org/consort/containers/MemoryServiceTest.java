@@ -20,7 +20,7 @@ class MemoryServiceTest extends ContainerFixture {
     private static final int TIMES = Integer.getInteger("consort.replacements", 20) / 4;
 
     @Test
-    void a_shared_memory_is_a_service_of_its_group_and_loses_nothing_while_its_bundle_is_replaced() throws Exception {
+    void shared_memory_service_loses_no_data_while_its_bundle_is_replaced() throws Exception {
         Path jar = Jars.memoryLoad(folder);
         for (TestHome home : TestHome.make(folder, "a", "b", "c")) {
             embed(home, jar).awaitService("org.consort.memory.Memory", "(consort.group=test)");

@@ -60,7 +60,7 @@ class ModulePathTest {
 
     /** Otherwise only the user who built the distribution could run it. */
     @Test
-    void adding_the_descriptor_keeps_the_permissions_of_a_jar() throws IOException {
+    void adding_the_module_descriptor_keeps_the_file_permissions_of_a_jar() throws IOException {
         var plain = Files.getPosixFilePermissions(ConsortScript.distribution().resolve("lib/consort-launcher.jar"));
         for (Path jar : jars()) {
             if (jar.getFileName().toString().startsWith("consort-")) {
@@ -113,7 +113,7 @@ class ModulePathTest {
     @Test
     @Tag("full")
     @NeedsAddons
-    void an_application_runs_without_flags(@TempDir Path folder) throws Exception {
+    void modular_application_runs_without_extra_jvm_flags(@TempDir Path folder) throws Exception {
         Path descriptor = Files.writeString(
                 folder.resolve("module-info.java"),
                 "module shop { requires org.consort.objects; requires org.consort.etcd; opens shop; }");

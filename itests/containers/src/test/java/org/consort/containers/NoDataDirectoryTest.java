@@ -33,14 +33,14 @@ class NoDataDirectoryTest {
     private Path folder;
 
     @Test
-    void it_does_not_bootstrap_a_durable_group() {
+    void node_without_a_data_directory_cannot_bootstrap_a_durable_group() {
         try (Node node = open("a", false)) {
             assertAdvises(assertThrows(IllegalArgumentException.class, () -> node.join(DURABLE)));
         }
     }
 
     @Test
-    void it_refuses_a_change_to_a_durable_stack() {
+    void node_without_a_data_directory_rejects_a_change_to_a_durable_stack() {
         try (Node a = open("a", true);
                 Node b = open("b", false)) {
             Group group = a.join(GROUP);
@@ -53,7 +53,7 @@ class NoDataDirectoryTest {
     }
 
     @Test
-    void it_does_not_join_a_group_that_turns_out_to_be_durable() throws Exception {
+    void node_without_a_data_directory_does_not_join_a_durable_group() throws Exception {
         try (Node a = open("a", true);
                 Node b = open("b", false)) {
             Group group = a.join(DURABLE);

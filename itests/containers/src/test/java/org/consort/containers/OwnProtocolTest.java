@@ -46,7 +46,7 @@ class OwnProtocolTest {
     }
 
     @Test
-    void the_bundle_brings_the_agreement_on_views_along_and_needs_nothing_but_the_api() throws IOException {
+    void protocol_bundle_embeds_the_view_agreement_library_and_imports_only_the_api() throws IOException {
         try (JarFile jar = new JarFile(build.jar().toFile())) {
             String imports = jar.getManifest().getMainAttributes().getValue("Import-Package");
 
@@ -57,7 +57,7 @@ class OwnProtocolTest {
     }
 
     @Test
-    void a_group_under_load_switches_to_it_and_back_and_not_before_all_members_have_it() throws Exception {
+    void group_under_load_switches_to_the_custom_protocol_and_back_only_when_all_members_have_it() throws Exception {
         homes = TestHome.make(folder.resolve("own"), "a", "b", "c");
         try (LineLoad load = new LineLoad(folder)) {
             for (TestHome home : homes) {
@@ -94,7 +94,7 @@ class OwnProtocolTest {
     }
 
     @Test
-    void status_reports_which_version_a_bundle_lacks_and_which_bundle_offers_nothing() throws Exception {
+    void status_reports_a_missing_package_version_and_a_bundle_that_provides_no_service() throws Exception {
         homes = TestHome.make(folder.resolve("bad"), "a");
         TestHome home = homes.get(0);
         home.run("start", "--wait", "60").expect(0);

@@ -107,7 +107,7 @@ class ProbeTest extends ContainerFixture {
     }
 
     @Test
-    void a_killed_node_does_not_open_its_old_port_without_the_access_check() throws Exception {
+    void node_restarted_after_a_kill_does_not_reopen_its_old_http_port_without_access_control() throws Exception {
         TestHome home = singleHome();
         int port = TestHome.freePort();
         home.configure("org.consort.http", "port = " + port);
@@ -122,7 +122,7 @@ class ProbeTest extends ContainerFixture {
     }
 
     @Test
-    void a_protocol_that_orders_nothing_or_throws_is_reported_with_what_helps() throws Exception {
+    void protocol_that_stalls_or_throws_is_reported_and_the_group_recovers() throws Exception {
         TestHome home = singleHome();
         int port = TestHome.freePort();
         home.configure("org.consort.http", "port = " + port);

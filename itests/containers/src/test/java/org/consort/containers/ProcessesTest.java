@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProcessesTest extends ContainerFixture {
 
     @Test
-    void start_waits_for_the_group_and_status_reports_all_three_states() throws Exception {
+    void start_waits_for_the_group_and_status_reports_whether_the_container_is_running() throws Exception {
         TestHome home = make("a").get(0);
 
         // An editor may leave a space after the name.
@@ -61,7 +61,7 @@ class ProcessesTest extends ContainerFixture {
     }
 
     @Test
-    void a_container_that_does_not_answer_is_not_waited_for() throws Exception {
+    void status_times_out_if_the_container_does_not_respond() throws Exception {
         TestHome home = make("a").get(0);
         home.run("start").expect(0);
         home.signal("STOP");
@@ -73,7 +73,7 @@ class ProcessesTest extends ContainerFixture {
     }
 
     @Test
-    void a_port_that_is_taken_is_named_with_what_to_do_and_tried_again() throws Exception {
+    void port_that_is_in_use_is_reported_and_retried_until_it_is_free() throws Exception {
         TestHome home = make("a").get(0);
         try (java.net.ServerSocket taken =
                 new java.net.ServerSocket(home.port(), 1, java.net.InetAddress.getLoopbackAddress())) {
@@ -87,7 +87,7 @@ class ProcessesTest extends ContainerFixture {
     }
 
     @Test
-    void a_wrong_configuration_key_is_named_by_start_by_status_and_in_the_log() throws Exception {
+    void unknown_configuration_key_is_reported_by_start_by_status_and_in_the_log() throws Exception {
         TestHome home = make("a").get(0);
         home.configure("org.consort.group-" + TestHome.GROUP, "name = " + TestHome.GROUP, "hartbeat.ms = 100");
 
@@ -130,7 +130,7 @@ class ProcessesTest extends ContainerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"start", "doctor"})
-    void a_full_disk_is_named_by(String verb) throws Exception {
+    void start_and_doctor_report_a_full_disk(String verb) throws Exception {
         assertTrue(onSmallDisk("true").code() == 0, "needs the right to mount a file system");
 
         onSmallDisk("""
@@ -144,7 +144,7 @@ class ProcessesTest extends ContainerFixture {
     }
 
     @Test
-    void the_first_token_is_made_when_the_disk_has_space_again() throws Exception {
+    void first_http_token_is_created_once_the_disk_has_free_space_again() throws Exception {
         assertTrue(onSmallDisk("true").code() == 0, "needs the right to mount a file system");
 
         onSmallDisk("""

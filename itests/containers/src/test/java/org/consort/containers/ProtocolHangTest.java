@@ -52,7 +52,8 @@ class ProtocolHangTest {
     /** The hangs are in a vote, in an epoch, and in the clean-up after an exception. */
     @ParameterizedTest
     @CsvSource({"tcp, create,", "aeron, flush,", "tcp, stop, start"})
-    void the_groups_continue_on_another_thread(String transport, String hangs, String fails) throws Exception {
+    void groups_continue_on_a_new_thread_when_a_protocol_hangs(String transport, String hangs, String fails)
+            throws Exception {
         start(transport, new InterceptedProtocol("faulty", new RingFactory(), (node, method) -> {
             if (method.equals(fails)) {
                 throw new IllegalStateException("planted");

@@ -44,7 +44,7 @@ class RefreshTest extends ContainerFixture {
 
     @Test
     @Tag("full")
-    void a_member_uses_the_highest_version_that_is_active() throws Exception {
+    void member_uses_the_highest_active_version_of_a_bundle() throws Exception {
         start("a");
         EmbeddedContainer member = members.get(0);
         member.shell("consort:db put stock chairs twelve");
@@ -86,7 +86,8 @@ class RefreshTest extends ContainerFixture {
 
     @Test
     @Tag("full")
-    void a_second_version_of_the_node_starts_only_after_the_first_and_gets_its_data() throws Exception {
+    void second_version_of_the_node_bundle_starts_only_after_the_first_is_removed_and_keeps_the_data()
+            throws Exception {
         start("a");
         EmbeddedContainer member = members.get(0);
         member.shell("consort:db put stock chairs twelve");
@@ -102,7 +103,7 @@ class RefreshTest extends ContainerFixture {
 
     @Test
     @Tag("full")
-    void a_sole_member_applies_an_edit_and_keeps_its_data() throws Exception {
+    void sole_member_applies_a_configuration_edit_and_keeps_its_data() throws Exception {
         start("a");
         EmbeddedContainer member = members.get(0);
         member.shell("consort:db put stock chairs twelve");
@@ -118,7 +119,7 @@ class RefreshTest extends ContainerFixture {
 
     @Test
     @Tag("full")
-    void the_data_survives_a_rename_of_the_file_in_either_order_and_with_a_refresh_in_between() throws Exception {
+    void data_survives_renaming_the_group_file_whether_the_old_file_is_deleted_first_or_last() throws Exception {
         start("a");
         EmbeddedContainer member = members.get(0);
         member.shell("consort:db put stock chairs twelve");
@@ -143,7 +144,7 @@ class RefreshTest extends ContainerFixture {
     @ValueSource(strings = {"a", "a b c"})
     @Tag("full")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void each_bundle_is_refreshed_in_turn(String names) throws Exception {
+    void data_survives_a_refresh_of_each_bundle_in_turn(String names) throws Exception {
         start(names.split(" "));
         for (String bundle : members.get(0).bundleNames()) {
             refresh(bundle);

@@ -46,7 +46,7 @@ class ReplicatedServiceTest extends ContainerFixture {
     }
 
     @Test
-    void services_of_a_users_bundle_lose_nothing_while_bundles_are_replaced() throws Exception {
+    void replicated_services_lose_no_calls_while_bundles_are_replaced() throws Exception {
         Path jar = Jars.serviceLoad(folder);
         for (TestHome home : TestHome.make(folder, "a", "b", "c")) {
             embed(home, jar);
@@ -100,7 +100,7 @@ class ReplicatedServiceTest extends ContainerFixture {
     }
 
     @Test
-    void proxies_follow_the_specification_of_remote_services() throws Exception {
+    void proxies_follow_the_osgi_remote_services_specification() throws Exception {
         for (TestHome home : TestHome.make(folder, "a", "b")) {
             embed(home);
         }

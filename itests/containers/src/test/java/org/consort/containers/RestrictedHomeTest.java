@@ -76,7 +76,8 @@ class RestrictedHomeTest {
     }
 
     @Test
-    void it_keeps_letters_beyond_ascii_and_reports_that_its_files_are_outdated() throws Exception {
+    void container_preserves_non_ascii_text_and_reports_that_its_read_only_configuration_is_outdated()
+            throws Exception {
         consort("db create t").expect(0);
         consort("db put t größe zwölf").expect(0);
         consort("db put t grüße elf").expect(0);

@@ -20,7 +20,7 @@ class RollingUpgradeTest {
     private Path folder;
 
     @Test
-    void a_protocol_and_a_model_of_another_minor_wire_version_are_brought_in_node_by_node() throws Exception {
+    void protocol_and_model_with_a_new_minor_wire_version_are_upgraded_node_by_node() throws Exception {
         Path ring = Jars.withWireVersion("consort-ring", "org/consort/ring/RingFactory.class", "1.1", folder);
         Path control = Jars.withWireVersion(
                 "consort-control", "org/consort/control/machine/ControlFactory.class", "1.1", folder);
@@ -48,7 +48,7 @@ class RollingUpgradeTest {
     }
 
     @Test
-    void a_protocol_of_another_major_wire_version_is_refused_with_both_named_until_it_is_gone() throws Exception {
+    void member_with_a_different_major_wire_version_is_rejected_until_it_is_downgraded() throws Exception {
         Path incompatible = Jars.withWireVersion("consort-ring", "org/consort/ring/RingFactory.class", "2.0", folder);
         try (ContainerGroup group = new ContainerGroup(folder, "a", "b", "c")) {
             group.update(2, "consort-ring", incompatible);

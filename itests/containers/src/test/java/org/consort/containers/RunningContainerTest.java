@@ -48,7 +48,7 @@ class RunningContainerTest {
     }
 
     @Test
-    void the_shell_changes_what_the_group_runs_on() throws Exception {
+    void shell_changes_the_protocol_stack() throws Exception {
         home.run("shell", "stack set ring window.bytes=90000").expect(0).prints("EPOCH");
         home.run("shell", "stack show").expect(0).prints("window.bytes=90000");
         home.run("shell", "stack set rign")
@@ -63,7 +63,7 @@ class RunningContainerTest {
     }
 
     @Test
-    void the_shell_answers_wrong_input_with_what_would_be_right() throws Exception {
+    void shell_suggests_corrections_for_invalid_input() throws Exception {
         home.run("shell", "group view tset").expect(1).prints("no group 'tset'").prints("closest match: 'test'");
         home.run("shell", "group veiw").expect(2).prints("closest match: view").prints("usage: group");
         home.run("shell", "group list --jsno").expect(2).prints("unknown option '--jsno'");
@@ -97,7 +97,7 @@ class RunningContainerTest {
     }
 
     @Test
-    void files_that_configure_or_install_nothing_are_problems_until_they_are_gone() throws Exception {
+    void misnamed_configuration_files_and_invalid_jars_are_reported_until_they_are_deleted() throws Exception {
         Path junk = Files.writeString(home.folder().resolve("deploy/junk.jar"), "not a jar file");
         home.configure("org.consort.group", "name = other");
         home.configure("org.consort.node-b", "name = b");

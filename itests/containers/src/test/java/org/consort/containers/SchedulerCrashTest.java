@@ -55,7 +55,7 @@ class SchedulerCrashTest extends ContainerFixture {
 
     @Test
     @Tag("soak")
-    void every_job_ends_once_while_members_are_killed() throws Exception {
+    void every_job_ends_exactly_once_while_members_are_killed() throws Exception {
         System.out.println("jobs=" + JOBS + " kills=" + KILLS + " seed=" + SEED);
         homes = TestHome.make(folder, "a", "b", "c", "witness");
         for (TestHome home : homes) {

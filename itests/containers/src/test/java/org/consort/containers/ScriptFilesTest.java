@@ -50,13 +50,13 @@ class ScriptFilesTest {
                 "consort create --home a; chown 65534 .config; consort create --home b",
                 "consort create --home a; chown 65534 .config/consort/secrets; consort create --home b"
             })
-    void what_another_user_controls_is_refused(String lines) throws Exception {
+    void files_and_folders_controlled_by_another_user_are_rejected(String lines) throws Exception {
         assertTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
         shell(lines).expect(1).prints("belongs to another user");
     }
 
     @Test
-    void a_folder_that_all_can_write_to_has_to_be_sticky_or_trusted() throws Exception {
+    void world_writable_folder_is_rejected_unless_it_is_sticky_or_trusted() throws Exception {
         shell("mkdir -m 777 p; consort create --home p/a").expect(1).prints("all users can write to");
         assertFalse(Files.exists(folder.resolve("p/a")));
         shell("CONSORT_TRUST_FOLDERS=yes consort create --home p/a").expect(0);
@@ -65,7 +65,7 @@ class ScriptFilesTest {
     }
 
     @Test
-    void folders_that_all_could_read_are_closed() throws Exception {
+    void create_makes_world_readable_folders_private() throws Exception {
         shell("mkdir h; mkdir -m 755 h/log; mkdir -m 750 h/data; consort create --home h")
                 .expect(0);
         shell("ls -ld h/log").prints("drwx------");
@@ -73,7 +73,7 @@ class ScriptFilesTest {
     }
 
     @Test
-    void a_home_gets_a_writable_copy_of_an_etc_that_is_a_link_and_read_only() throws Exception {
+    void home_gets_a_writable_copy_of_a_read_only_symlinked_etc_folder() throws Exception {
         shell("mv dist/etc .; ln -s \"$PWD/etc\" dist/etc; chmod -R a-w etc; consort create --home h --name a")
                 .expect(0);
         shell("ls -l h/etc/org.consort.node.cfg").prints("-rw");
@@ -81,7 +81,7 @@ class ScriptFilesTest {
     }
 
     @Test
-    void create_refuses_what_a_node_would_refuse() throws Exception {
+    void create_rejects_seeds_names_and_secrets_that_a_node_would_reject() throws Exception {
         for (String seeds : new String[] {"a:1,a:99999", "a:x", "a:1;b:2"}) {
             shell("consort create --home h --seeds '" + seeds + "'").expect(1).prints("--seeds must be");
         }
@@ -95,7 +95,7 @@ class ScriptFilesTest {
     }
 
     @Test
-    void mounted_secrets_do_not_replace_that_of_a_created_home() throws Exception {
+    void mounted_secrets_do_not_overwrite_the_secrets_of_an_existing_home() throws Exception {
         shell("consort create --home h; mkdir s; CONSORT_HOME=h CONSORT_SECRETS=s dist/deployment/container/entrypoint")
                 .expect(1)
                 .prints("would replace h/secrets");
@@ -119,7 +119,7 @@ class ScriptFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "mv dist old; ln -s old dist"})
-    void an_upgrade_by_root_keeps_the_owner_and_is_readable_whatever_the_umask(String layout) throws Exception {
+    void upgrade_by_root_keeps_the_file_owner_and_leaves_files_readable_with_any_umask(String layout) throws Exception {
         assertTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
         shell("chmod -R a+rX dist; chown -R 65534:65534 dist; " + layout).expect(0);
 
@@ -140,7 +140,7 @@ class ScriptFilesTest {
     }
 
     @Test
-    void an_upgrade_does_not_switch_the_link_to_a_distribution_that_is_a_home() throws Exception {
+    void upgrade_does_not_switch_the_symlink_if_the_distribution_is_also_a_home() throws Exception {
         shell("cp -R dist next; mv dist old; ln -s old dist; mkdir dist/data; consort upgrade next; readlink dist")
                 .expect(0)
                 .prints("\nold\n");
@@ -148,13 +148,13 @@ class ScriptFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"LANG=xx_XX.UTF-8", "LC_CTYPE=UTF-8", "LANG=C.UTF-8 LC_TIME=xx_XX.UTF-8"})
-    void letters_beyond_ascii_survive_a_locale_that_is_not_installed(String locale) throws Exception {
+    void non_ascii_arguments_are_preserved_if_the_locale_is_not_installed(String locale) throws Exception {
         Files.writeString(folder.resolve("word"), "Köln");
         shell(locale + " \"$0/bin/consort\" $(cat word)").prints("unknown command 'Köln'");
     }
 
     @Test
-    void the_doctor_finds_a_full_volume_for_data() throws Exception {
+    void doctor_reports_a_full_data_volume() throws Exception {
         String mount = "unshare --mount sh -ec 'mount -t tmpfs -o size=4k tmpfs h/data; \"$@\"' sh ";
         shell("consort create --home h").expect(0);
         assertTrue(shell(mount + "true").code() == 0, "needs the right to mount a file system");

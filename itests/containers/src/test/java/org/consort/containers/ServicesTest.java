@@ -33,7 +33,7 @@ class ServicesTest extends ContainerFixture {
     }
 
     @Test
-    void a_new_configuration_restarts_a_node_until_it_has_formed_a_group_with_another() throws Exception {
+    void new_node_configuration_restarts_the_node_only_until_it_has_formed_a_group() throws Exception {
         List<TestHome> homes = TestHome.make(folder, "b", "a");
         // It is not the first seed, so it has no state until the other node starts.
         TestHome home = homes.get(1);
@@ -75,7 +75,7 @@ class ServicesTest extends ContainerFixture {
     }
 
     @Test
-    void a_group_goes_with_its_file_and_comes_back_with_it() throws Exception {
+    void group_closes_when_its_file_is_deleted_and_reopens_when_the_file_is_restored() throws Exception {
         TestHome home = TestHome.make(folder, "a").get(0);
         EmbeddedContainer container = embed(home);
         container.awaitState("ACTIVE");
@@ -91,7 +91,7 @@ class ServicesTest extends ContainerFixture {
     }
 
     @Test
-    void proxies_and_models_stay_when_the_api_bundle_restarts() throws Exception {
+    void proxy_and_model_services_are_available_after_the_api_bundle_restarts() throws Exception {
         EmbeddedContainer container = embed(singleHome(), Jars.serviceProvider(folder));
         container.awaitService(Jars.LOAD + ".CashRegister", "(service.imported=true)");
 

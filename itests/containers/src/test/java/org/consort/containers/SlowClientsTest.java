@@ -92,7 +92,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void a_response_before_the_end_of_the_body_announces_that_the_connection_closes() throws IOException {
+    void response_sent_before_the_request_body_is_complete_has_connection_close() throws IOException {
         for (String path : List.of("/no-such-path", "/features")) {
             String head = readUntil(send("POST", path, 2, "{"), "\r\n\r\n");
             assertTrue(head.startsWith("HTTP/1.1 40") && head.contains("Connection: close"), head);
@@ -127,7 +127,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void at_the_limit_of_connections_idle_ones_are_closed_but_streams_and_waiting_requests_are_not() throws Exception {
+    void connection_limit_closes_idle_connections_but_not_streams_or_waiting_requests() throws Exception {
         read("PUT", "/tables/idle", "");
         String lock = LOCK.replace("\"t\"", "\"idle\"");
         JsonNode held = read("POST", "/locks", lock);
@@ -200,7 +200,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void a_reader_that_comes_from_another_history_is_notified_and_gets_the_new_messages() throws Exception {
+    void event_reader_resuming_from_another_timeline_is_notified_and_gets_the_new_messages() throws Exception {
         readUntil(send("GET", "/events", 0, ""), "begin");
         String seen = "1:" + read("POST", "/messages", "first").at("/receipt/index");
         String timeline = read("GET", "/view", "").get("timeline").asText();
@@ -217,7 +217,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void bodies_that_never_come_and_answers_that_nobody_reads() throws Exception {
+    void unfinished_request_bodies_and_unread_responses_do_not_block_other_clients() throws Exception {
         read("PUT", "/tables/large", "");
         String value = "x".repeat(500_000);
         for (int i = 0; i < 20; i++) {

@@ -42,7 +42,7 @@ class StockFrameworksTest {
     private final ProcessCluster nodes = ProcessCluster.onLoopback();
 
     @Test
-    void the_karaf_features_have_the_same_bundles() throws IOException {
+    void karaf_features_list_the_same_bundles_as_the_osgi_distribution() throws IOException {
         List<String> listed = Pattern.compile(">mvn:[^/]+/([^<]+)<")
                 .matcher(Files.readString(OSGI.resolve("features.xml")))
                 .results()
@@ -64,7 +64,7 @@ class StockFrameworksTest {
 
     @Test
     @Tag("full")
-    void the_readme_leads_to_two_nodes_that_take_bundles_switch_their_stack_and_serve_the_console() throws Exception {
+    void readme_steps_yield_two_nodes_that_accept_bundles_switch_their_stack_and_serve_the_console() throws Exception {
         run("mkdir -p felix/bundle felix/conf; cd felix\n" + BARE_FELIX
                 + "cp \"$STOCK\"/*.jar bundle; rm bundle/*felix.main* bundle/org.eclipse*");
         Path built = folder.resolve("distribution/container/osgi/target/quick");

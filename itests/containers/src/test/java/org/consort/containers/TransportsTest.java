@@ -68,7 +68,7 @@ class TransportsTest {
     }
 
     @Test
-    void a_group_with_a_member_that_lacks_aeron_stays_where_it_is_and_reports_why() throws Exception {
+    void switch_to_aeron_is_rejected_with_the_reason_if_one_member_lacks_aeron() throws Exception {
         ContainerGroup.HomeSetup setup = home -> {
             if (!home.name().equals("c")) {
                 addAeron(home);

@@ -99,7 +99,7 @@ class UpgradeTest {
     }
 
     @Test
-    void one_command_replaces_the_version_and_restores_it_if_the_other_one_does_not_start() throws Exception {
+    void upgrade_replaces_the_version_and_rolls_back_if_the_new_version_does_not_start() throws Exception {
         Path next = next();
         shell("tar", "-czf", "next.tar.gz", "next").expect(0);
 
@@ -133,7 +133,7 @@ class UpgradeTest {
     }
 
     @Test
-    void a_node_keeps_its_options_and_gets_no_advice_to_force_its_group() throws Exception {
+    void upgrade_keeps_the_jvm_options_and_does_not_advise_forcing_the_group() throws Exception {
         Path script = installed.resolve("bin/consort");
         consort("stop").expect(0);
         Program.of(script, "start", "--wait", "60")
@@ -152,7 +152,7 @@ class UpgradeTest {
 
     /** The second half moves the home out of the distribution, and puts a link in the distribution's place. */
     @Test
-    void a_supervised_node_is_upgraded_only_by_switching_a_link() throws Exception {
+    void node_under_a_service_manager_can_be_upgraded_only_by_switching_a_symlink() throws Exception {
         Path next = next();
         consort("stop").expect(0);
         try (var unused = Program.of(installed.resolve("bin/consort"), "run").start()) {
@@ -183,7 +183,7 @@ class UpgradeTest {
     }
 
     @Test
-    void root_checks_the_node_of_another_user_with_or_without_its_home() throws Exception {
+    void upgrade_by_root_checks_another_users_node_whether_or_not_its_home_is_specified() throws Exception {
         assertTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
         consort("stop").expect(0);
         home = Files.createDirectory(folder.resolve("home"));
@@ -198,7 +198,7 @@ class UpgradeTest {
     }
 
     @Test
-    void a_slow_start_is_not_taken_for_a_broken_version() throws Exception {
+    void slow_start_after_an_upgrade_does_not_cause_a_rollback() throws Exception {
         consort("upgrade", next().toString(), "--wait", "1ms").expect(2).prints("keeps running the new version");
 
         consort("status", "--wait", "60").expect(0);
@@ -211,7 +211,7 @@ class UpgradeTest {
 
     @Test
     @Tag("soak")
-    void a_version_whose_http_bundle_is_damaged_is_replaced_by_the_old_one() throws Exception {
+    void upgrade_to_a_version_with_a_damaged_http_bundle_is_rolled_back() throws Exception {
         Path next = next();
         Files.write(next.resolve("bundles/20/consort-http-99.0.0.jar"), new byte[1]);
 
@@ -223,7 +223,7 @@ class UpgradeTest {
 
     @Test
     @Tag("soak")
-    void a_version_without_the_groups_protocol_is_replaced_by_the_old_one() throws Exception {
+    void upgrade_to_a_version_without_the_groups_protocol_is_rolled_back() throws Exception {
         Path next = next();
         Files.delete(next.resolve("bundles/3/consort-quorum-99.0.0.jar"));
 
@@ -233,7 +233,7 @@ class UpgradeTest {
     }
 
     @Test
-    void a_newer_version_that_is_unpacked_over_an_older_one_runs_alone() throws Exception {
+    void only_the_newer_bundles_run_if_a_new_version_is_unpacked_over_an_old_one() throws Exception {
         consort("stop").expect(0);
         shell("cp", "-R", next().resolve("bundles").toString(), installed.toString())
                 .expect(0);

@@ -68,7 +68,7 @@ class ConsortExtensionTest {
         }
 
         @Test
-        void the_last_member_survives_two_kills_and_the_others_return() {
+        void last_member_continues_after_two_kills_and_new_nodes_can_join_it() {
             Group a = consort.group("a");
             consort.kill("a");
             assertEquals(Group.State.LEFT, a.state());
@@ -100,7 +100,7 @@ class ConsortExtensionTest {
         }
 
         @Test
-        void a_minority_blocks_until_the_cut_heals() {
+        void minority_is_blocked_until_the_partition_heals() {
             consort.cut("a");
             consort.awaitView("b", "c");
             consort.awaitState("a", Group.State.BLOCKED);
@@ -142,7 +142,7 @@ class ConsortExtensionTest {
                 ConsortExtension.withMembers(3).settings(settings -> settings.with("suspicion.timeout.ms", "1000"));
 
         @Test
-        void a_ring_excludes_one_end() {
+        void broken_link_in_a_ring_excludes_the_member_at_one_end() {
             consort.cutLink("a", "c");
             consort.awaitView("a", "b");
         }
@@ -269,7 +269,7 @@ class ConsortExtensionTest {
         static Group first;
 
         @RepeatedTest(2)
-        void a_static_field_keeps_its_group() {
+        void extension_in_a_static_field_keeps_the_same_group_across_tests() {
             first = first == null ? CONSORT.group("a") : first;
             assertSame(first, CONSORT.group("a"));
             first.submit(ByteBuffer.allocate(1)).join();
@@ -277,7 +277,7 @@ class ConsortExtensionTest {
     }
 
     @Test
-    void an_extension_that_is_not_registered_says_so() {
+    void using_an_unregistered_extension_fails_with_a_hint_to_register_it() {
         IllegalStateException thrown = assertThrows(
                 IllegalStateException.class,
                 () -> ConsortExtension.withMembers(1).group("a"));

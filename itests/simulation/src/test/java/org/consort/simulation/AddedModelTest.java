@@ -45,7 +45,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void it_sees_nothing_until_it_starts_at_all_members() {
+    void added_model_receives_no_entries_until_it_is_enabled_at_all_members() {
         cluster.startAll("a");
         install("a");
         cluster.start("b");
@@ -83,7 +83,7 @@ class AddedModelTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_join_in_progress_follows_or_waits(boolean hasModel) {
+    void join_in_progress_completes_if_the_joiner_has_the_added_model_and_waits_otherwise(boolean hasModel) {
         cluster.startAll("a");
         Group joiner = cluster.start("b");
         cluster.await("a transfer", () -> joiner.stateDetail().contains("the group's state from"));
@@ -103,7 +103,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void removing_an_unused_or_faulty_model_disturbs_nobody() {
+    void uninstalling_an_unused_model_or_installing_a_faulty_one_does_not_restart_the_member() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "0");
         cluster.startAll("a", "b");
         MemberId self = cluster.group("b").self();
@@ -119,7 +119,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void a_removal_that_comes_too_late_is_an_update() {
+    void uninstalling_a_model_that_is_already_being_enabled_is_treated_as_a_bundle_update() {
         cluster.startAll("a", "b");
         MemberId self = cluster.group("b").self();
         install("a", "b");
@@ -133,7 +133,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void the_state_survives_a_model_that_throws_at_its_first_view_everywhere() {
+    void group_keeps_its_state_if_the_added_model_throws_on_its_first_view_at_all_members() {
         cluster.startAll("a", "b");
         cluster.submit("a", "before");
         install("a", "b");
@@ -144,7 +144,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void a_member_survives_a_removal_while_the_raise_is_delayed() {
+    void member_continues_if_the_model_is_uninstalled_while_the_version_raise_is_delayed() {
         cluster.settings = cluster.settings.with("suspicion.timeout.ms", "20000");
         cluster.startAll("a", "b");
         cluster.submit("a", "before");
@@ -174,7 +174,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void the_setting_abstractions_keeps_it_out() {
+    void model_that_is_not_listed_in_the_abstractions_setting_is_not_added() {
         cluster.settings = cluster.settings.with("abstractions", "history");
         cluster.startAll("a");
         install("a");
@@ -183,7 +183,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void an_unordered_message_that_overtakes_the_start_waits_for_it() {
+    void unordered_message_that_arrives_before_the_model_starts_is_delivered_after_the_start() {
         cluster.startAll("a", "b");
         install("a", "b");
         var queue = HostInternals.member(cluster.group("a")).submissions();
@@ -194,7 +194,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void an_excluded_member_continues_from_a_state_without_the_model() {
+    void member_excluded_before_the_model_was_added_rejoins_by_incremental_transfer() {
         cluster.startAll("a", "b", "c");
         cluster.submit("c", "before");
         isolateC();
@@ -208,7 +208,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void an_incremental_transfer_that_meets_the_model_starts_again() {
+    void incremental_transfer_restarts_if_a_model_is_added_that_the_joiner_lacks() {
         cluster.startAll("a", "b", "c");
         cluster.submit("c", "before");
         isolateC();
@@ -226,7 +226,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void the_side_that_yields_loses_the_model_that_it_has_added() {
+    void partition_side_that_yields_loses_the_model_that_it_added() {
         useLastSurvivorPolicy();
         cluster.startAll("a", "b", "c");
         isolateC();

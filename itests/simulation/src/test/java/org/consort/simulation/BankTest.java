@@ -21,7 +21,7 @@ class BankTest {
     private static final long READ_WHILE_REPLACED = 1838565492179973L;
 
     @Test
-    void a_bank_passes_fixed_seeds() {
+    void bank_workload_passes_fixed_seeds() {
         int[] done = new int[3];
         Seeds.fixed(60).forEach(seed -> {
             BankWorkload bank = new BankWorkload(seed, BankFlaw.NONE);
@@ -37,37 +37,37 @@ class BankTest {
 
     /** A machine that had been saved for an update was told that it may read, and got nothing of the log any more. */
     @Test
-    void a_machine_that_is_being_replaced_tells_nothing_stale() {
+    void state_machine_that_is_being_replaced_serves_no_stale_reads() {
         pass(new BankWorkload(READ_WHILE_REPLACED, BankFlaw.NONE), READ_WHILE_REPLACED);
     }
 
     @Test
     @Tag("full")
-    void a_bank_passes_fresh_seeds() {
+    void bank_workload_passes_fresh_seeds() {
         Seeds.fresh("bank", 10).forEach(seed -> pass(new BankWorkload(seed, BankFlaw.NONE), seed));
     }
 
     @Test
     @Tag("full")
-    void a_stale_token_that_is_taken_is_caught() {
+    void checker_detects_a_write_accepted_with_a_stale_fencing_token() {
         caught(BankFlaw.TAKES_STALE_TOKENS, "LockSafety");
     }
 
     @Test
     @Tag("full")
-    void a_read_of_what_a_member_has_is_caught() {
+    void checker_detects_a_stale_linearizable_read() {
         caught(BankFlaw.READS_WHAT_IT_HAS, "StrictSerializability");
     }
 
     @Test
     @Tag("full")
-    void a_condition_that_is_ignored_is_caught() {
+    void checker_detects_a_write_that_ignores_its_condition() {
         caught(BankFlaw.IGNORES_CONDITIONS, "StrictSerializability");
     }
 
     @Test
     @Tag("full")
-    void a_watch_that_forgets_where_it_was_is_caught() {
+    void checker_detects_a_watch_that_skips_events() {
         caught(BankFlaw.FORGETS_WATCHES, "WatchCompleteness");
     }
 

@@ -22,7 +22,7 @@ class BundleUpdatesTest {
 
     @ParameterizedTest
     @EnumSource(Fault.Part.class)
-    void a_module_is_replaced_again_and_again_and_its_member_stays_in_the_view(Fault.Part part) {
+    void member_stays_in_the_view_while_a_module_is_replaced_repeatedly(Fault.Part part) {
         Schedule schedule = Schedule.quiet(5, 3).load(new Schedule.Load(2_500, 5_000, 100, 0.8));
         Schedule.Timed[] faults = new Schedule.Timed[8];
         for (int i = 0; i < faults.length; i++) {
@@ -40,7 +40,7 @@ class BundleUpdatesTest {
      * from it, continue without it: the one way to break the majority policy.
      */
     @Test
-    void ports_that_are_closed_while_transports_are_replaced_prove_no_deaths() {
+    void ports_closed_for_a_transport_update_are_not_taken_as_proof_of_a_crash() {
         for (long seed = 1; seed <= Seeds.scaled(10); seed++) {
             RingRuns.whole(Schedule.quiet(seed, 3)
                             .load(new Schedule.Load(2_000, 5_000, 100, 1))
@@ -54,7 +54,7 @@ class BundleUpdatesTest {
 
     /** A protocol's bundle vanished after the vote for it, while a model's update was in progress. */
     @Test
-    void a_protocol_that_goes_right_before_its_epoch_is_stood_in_for() {
+    void group_tolerates_a_protocol_that_is_uninstalled_right_before_its_epoch_starts() {
         RingRuns.REPLACED.pass(1838560412673041L);
     }
 
@@ -104,7 +104,7 @@ class BundleUpdatesTest {
      * bootstrapped again.
      */
     @Test
-    void the_last_living_member_stays_after_a_failed_update() {
+    void last_surviving_member_stays_in_the_group_after_a_failed_update() {
         RingRuns.REPLACED.pass(1841578823746909L);
     }
 
@@ -133,23 +133,23 @@ class BundleUpdatesTest {
                 50001146, 50002262, 50014559, 50015913, 50016696, 50018201, 50027389, 50032867, 50036487, 50036906,
                 50037599, 50038630, 60005002, 60008059, 94499
             })
-    void whole_nodes_pass_seeds_that_failed_once(long seed) {
+    void seeds_that_failed_in_the_past_pass(long seed) {
         QuorumRuns.REPLACED.pass(seed);
     }
 
     @Test
-    void whole_nodes_on_the_ring_pass_fixed_seeds_while_their_modules_are_replaced() {
+    void ring_passes_fixed_seeds_while_modules_are_replaced() {
         LongStream.rangeClosed(1, SEEDS).forEach(RingRuns.REPLACED::pass);
     }
 
     @Test
-    void whole_nodes_pass_fixed_seeds_while_stacks_change_and_modules_are_replaced() {
+    void fixed_seeds_pass_while_stacks_change_and_modules_are_replaced() {
         LongStream.rangeClosed(1, SEEDS).forEach(QuorumRuns.REPLACED::pass);
     }
 
     @Test
     @Tag("full")
-    void whole_nodes_pass_fresh_seeds_while_their_modules_are_replaced() {
+    void ring_passes_fresh_seeds_while_modules_are_replaced() {
         Seeds.fresh("replaced", 20).forEach(RingRuns.REPLACED::pass);
     }
 }

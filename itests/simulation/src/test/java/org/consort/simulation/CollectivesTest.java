@@ -38,7 +38,7 @@ class CollectivesTest {
 
     @ParameterizedTest
     @EnumSource
-    void every_operation_ends_the_same_way_at_all_members(FailureMode mode) {
+    void every_collective_operation_has_the_same_outcome_at_all_members(FailureMode mode) {
         long seeds = Seeds.scaled(1);
         int failed = Seeds.fixedAndFresh("collectives", 1, 1)
                 .mapToInt(seed -> pass(mode, seed * 5 + mode.ordinal()))

@@ -43,7 +43,7 @@ class ConfiguredSecurityTest {
     }
 
     @Test
-    void a_group_that_is_encrypted_while_it_is_stopped_keeps_its_state_and_denies_a_stranger() {
+    void group_switched_to_encryption_while_stopped_keeps_its_state_and_rejects_a_node_without_the_secret() {
         start(Configuration.UNPROTECTED, a);
         createTable(a, "payroll");
         stop(a);
@@ -57,7 +57,7 @@ class ConfiguredSecurityTest {
     }
 
     @Test
-    void a_node_that_is_denied_does_not_join_a_stranger_without_the_secret() {
+    void node_configured_with_encryption_does_not_join_an_unprotected_group() {
         start(Configuration.UNPROTECTED, a);
 
         start(ENCRYPTED, b);
@@ -85,7 +85,7 @@ class ConfiguredSecurityTest {
     }
 
     @Test
-    void a_group_is_protected_after_its_transition_although_an_excluded_member_has_not_finished_it() {
+    void group_is_protected_after_its_security_transition_even_if_an_excluded_member_has_not_finished_it() {
         settings = settings.seeds(a.address(), b.address(), c.address());
         start(ENCRYPTED.withLevels(SecurityLevel.ENCRYPTED, SecurityLevel.NONE), a, b, c);
         c.pause(60_000);

@@ -41,7 +41,7 @@ class ConfiguredTlsTest extends Scenarios {
     }
 
     @Test
-    void a_group_that_is_configured_with_tls_neither_answers_on_a_plain_transport_nor_moves_there() {
+    void group_configured_with_tls_neither_responds_on_a_plain_transport_nor_switches_to_it() {
         cluster.settings = cluster.settings.transport("tls").seeds("tls-a");
         cluster.startAll("a", "b");
 
@@ -52,7 +52,7 @@ class ConfiguredTlsTest extends Scenarios {
     /** At first, the links on the plain transport are still up. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1_000})
-    void a_group_moves_to_tls_and_gives_up_the_plain_transport_when_its_configuration_follows(int afterMillis) {
+    void group_that_switched_to_tls_stops_using_the_plain_transport_once_tls_is_configured(int afterMillis) {
         cluster.startAll("a", "b");
         assertInstanceOf(Outcome.Done.class, moveTo("tls"));
         cluster.await(

@@ -30,7 +30,7 @@ class CrashReportsTest {
 
     /** The others had begun the next epoch when they lost power, and may not have written that down yet. */
     @Test
-    void right_after_a_stack_change() {
+    void survivor_continues_if_the_others_lose_power_right_after_a_stack_change() {
         ProtocolStack next = new ProtocolStack(RingFactory.TYPE, Map.of("window.bytes", "9000"));
         for (long gap = 10; gap <= 40; gap += 2) {
             for (long seed = 1; seed <= Seeds.scaled(5); seed++) {
@@ -49,7 +49,7 @@ class CrashReportsTest {
      * The epoch ends right after a bypassed member has returned, before the others have taken it out of their reports.
      */
     @Test
-    void after_a_stack_change_that_waited_for_a_bypassed_member() {
+    void survivor_continues_after_a_stack_change_that_waited_for_a_bypassed_member() {
         ProtocolStack next = new ProtocolStack(RingFactory.TYPE, Map.of("window.bytes", "9000"));
         for (long seed = 1; seed <= Seeds.scaled(4); seed++) {
             List<Schedule.Timed> faults = List.of(
@@ -63,7 +63,7 @@ class CrashReportsTest {
 
     /** The oldest member coordinates the view change, but was cut off when the reports came. */
     @Test
-    void the_coordinator_missed_them() {
+    void group_continues_if_the_coordinator_missed_the_crash_reports() {
         for (long seed = 1; seed <= Seeds.scaled(20); seed++) {
             List<Schedule.Timed> faults = new ArrayList<>();
             faults.add(at(1_000, new Fault.Split(Set.of("a"), 2_000)));
@@ -79,7 +79,7 @@ class CrashReportsTest {
      * but b coordinates.
      */
     @Test
-    void the_coordinator_was_left_out() {
+    void group_continues_if_the_coordinator_was_left_out_of_an_undecided_view() {
         for (long gap = 290; gap <= 390; gap += 50) {
             for (long seed = 1; seed <= Seeds.scaled(12); seed++) {
                 List<Schedule.Timed> faults = new ArrayList<>();
@@ -96,7 +96,7 @@ class CrashReportsTest {
     /** The members may get its report before they are in the view with it. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_joiner_ends_while_it_is_admitted(boolean crashes) {
+    void group_continues_if_a_joiner_crashes_or_leaves_while_it_is_being_admitted(boolean crashes) {
         for (long gap = 25; gap <= 65; gap++) {
             Fault end = crashes ? new Fault.Crash("c", true, -1) : new Fault.Leave("c");
             continues(
@@ -112,7 +112,7 @@ class CrashReportsTest {
 
     /** The other member may have accepted the view with the joiner, but does not know whether it is committed. */
     @Test
-    void the_leader_crashes_while_it_admits_a_joiner() {
+    void group_continues_if_the_leader_crashes_while_it_admits_a_joiner() {
         for (long gap = 25; gap <= 65; gap++) {
             List<Schedule.Timed> faults =
                     List.of(at(1_000, new Fault.Join("c")), at(1_000 + gap, new Fault.Crash("a", true, -1)));

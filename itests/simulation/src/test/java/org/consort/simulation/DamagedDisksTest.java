@@ -67,20 +67,20 @@ class DamagedDisksTest {
     }
 
     @FixedSeeds(100)
-    void what_an_intact_disk_holds_is_served_or_kept(Seeds.Chunk seeds) {
+    void writes_on_an_intact_disk_are_served_or_preserved(Seeds.Chunk seeds) {
         seeds.forEach(DamagedDisksTest::run);
     }
 
     /** The recovery used a term again that the damaged disk had forgotten. */
     @ParameterizedTest
     @ValueSource(longs = {263, 409})
-    void seeds_that_failed_once_pass(long seed) {
+    void seeds_that_failed_in_the_past_pass(long seed) {
         run(seed);
     }
 
     @Test
     @Tag("full")
-    void the_schedules_reach_every_ending() {
+    void schedules_cover_the_served_saved_and_refused_cases() {
         Set<Ending> seen = EnumSet.noneOf(Ending.class);
         for (long seed = 1; seed <= 300 && seen.size() < Ending.values().length; seed++) {
             seen.add(run(seed));

@@ -29,7 +29,7 @@ class DeathWhileAdmittingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
-    void the_others_continue(String dying) {
+    void sponsor_and_joiner_continue_if_the_other_member_crashes_during_the_admission(String dying) {
         for (ProtocolFactory protocol : List.of(new RingFactory(), new QuorumFactory())) {
             for (int seed = 1; seed <= RUNS; seed++) {
                 int sends = 6 + seed % 14;

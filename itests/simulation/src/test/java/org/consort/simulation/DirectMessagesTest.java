@@ -49,7 +49,7 @@ class DirectMessagesTest {
     @ParameterizedTest
     @Tag("full")
     @EnumSource(names = {"TRANSPORTS", "GUARDED", "REPLACED", "FORCED", "DURABLE"})
-    void messages_arrive_in_order_and_every_call_ends_with_a_true_outcome(QuorumRuns runs) {
+    void messages_arrive_in_order_and_every_call_completes_with_an_accurate_outcome(QuorumRuns runs) {
 
         Map<String, Integer> outcomes = new TreeMap<>();
         // Fewer seeds do not produce every outcome.
@@ -70,7 +70,7 @@ class DirectMessagesTest {
      */
     @Test
     @Tag("full")
-    void a_late_proposal_does_not_undo_a_migration() {
+    void late_stack_proposal_does_not_undo_a_transport_migration() {
         long seed = 1841578031399936L;
         QuorumRuns.GUARDED.run(seed, new DirectMessagesWorkload(seed)).orThrow("DirectMessagesTest, seed " + seed);
     }
@@ -116,7 +116,7 @@ class DirectMessagesTest {
 
         @ParameterizedTest
         @ValueSource(booleans = {false, true})
-        void all_members_reply_without_an_entry_in_the_log(boolean inline) {
+        void ask_all_gets_a_reply_from_every_member_and_adds_no_log_entry(boolean inline) {
             cluster.settings = cluster.settings.with("direct.inline", String.valueOf(inline));
             cluster.startAll("a", "b", "c");
             cluster.groups.keySet().forEach(name -> receiveAt(name, request -> request.reply(bytes(name))));
@@ -131,7 +131,7 @@ class DirectMessagesTest {
         }
 
         @Test
-        void any_spreads_evenly_over_the_members_that_have_a_receiver() {
+        void ask_any_spreads_requests_evenly_over_the_members_that_have_a_receiver() {
             cluster.startAll("a", "b", "c");
             assertNotExecuted(Reason.NO_SUCH_TARGET, await(cluster.group("a").askAny(bytes("?"), TIMEOUT)));
             List<String> executed = new ArrayList<>();
@@ -169,7 +169,7 @@ class DirectMessagesTest {
         }
 
         @Test
-        void the_sender_learns_what_the_receiver_did() {
+        void sender_is_notified_if_the_receiver_is_missing_rejects_throws_or_times_out() {
             cluster.startAll("a", "b");
             assertNotExecuted(Reason.NO_SUCH_TARGET, await(fromAToB().send(bytes("early"))));
             receiveAt("b", message -> {
@@ -199,7 +199,7 @@ class DirectMessagesTest {
         }
 
         @Test
-        void the_limit_of_each_end_applies() {
+        void message_size_limits_of_both_sender_and_receiver_apply() {
             cluster.start("a");
             cluster.settings = cluster.settings.with("message.limit.bytes", "1024");
             cluster.start("b");
@@ -214,7 +214,7 @@ class DirectMessagesTest {
         }
 
         @Test
-        void a_receiver_that_does_not_keep_up_makes_the_sender_busy_but_not_the_group() {
+        void slow_receiver_causes_busy_at_the_sender_but_does_not_block_the_log() {
             cluster.startAll("a", "b");
             List<Integer> seen = new ArrayList<>();
             receiveAt("b", message -> seen.add(message.payload().getInt()));
@@ -234,7 +234,7 @@ class DirectMessagesTest {
         }
 
         @Test
-        void requests_wait_while_their_replies_have_no_room() {
+        void requests_are_held_back_while_the_reply_buffer_is_full() {
             cluster.startAll("a", "b");
             AtomicInteger answered = new AtomicInteger();
             receiveAt("b", request -> {
@@ -267,7 +267,7 @@ class DirectMessagesTest {
         }
 
         @Test
-        void an_inline_failure_sees_the_view_that_has_caused_it() {
+        void inline_failure_callback_sees_the_view_that_caused_the_failure() {
             cluster.settings = cluster.settings.with("direct.inline", "true");
             cluster.startAll("a", "b", "c");
             receiveAt("b", request -> {});
@@ -293,7 +293,7 @@ class DirectMessagesTest {
         }
 
         @Test
-        void a_view_without_the_member_ends_its_requests_and_tells_which_were_sent() {
+        void removal_of_the_recipient_fails_sent_requests_as_unknown_and_unsent_ones_as_not_executed() {
             cluster.startAll("a", "b", "c");
             receiveAt("b", request -> {});
             Recipient b = fromAToB();
@@ -307,7 +307,7 @@ class DirectMessagesTest {
         }
 
         @Test
-        void a_message_to_an_unreachable_member_ends_even_if_no_view_follows() {
+        void message_to_an_unreachable_member_completes_as_unknown_even_without_a_view_change() {
             cluster.startAll("a", "b");
             List<String> seen = new ArrayList<>();
             for (String name : List.of("a", "b")) {

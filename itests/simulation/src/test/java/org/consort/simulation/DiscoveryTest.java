@@ -31,7 +31,7 @@ class DiscoveryTest extends Scenarios {
 
     @Test
     @Tag("full")
-    void five_nodes_that_start_at_once_and_are_known_bit_by_bit_bootstrap_one_group() {
+    void five_nodes_that_start_together_and_discover_each_other_gradually_bootstrap_one_group() {
         for (long seed = 1; seed <= Seeds.scaled(600); seed++) {
             assertEquals(1, bootstrapped(seed, 3).size(), "groups bootstrapped with seed " + seed);
         }
@@ -39,7 +39,7 @@ class DiscoveryTest extends Scenarios {
 
     /** What the quorum is for, and proof that the test above would see a second group. */
     @Test
-    void with_a_quorum_below_half_of_them_there_can_be_two() {
+    void bootstrap_quorum_below_half_of_the_nodes_can_produce_two_groups() {
         int most = 0;
         for (long seed = 1; seed <= 300 && most < 2; seed++) {
             most = Math.max(most, bootstrapped(seed, 2).size());
@@ -88,7 +88,7 @@ class DiscoveryTest extends Scenarios {
     }
 
     @Test
-    void a_node_whose_address_changed_is_found_where_the_name_leads_now() {
+    void node_whose_address_changed_is_found_through_the_updated_dns_name() {
         cluster.seeds();
         cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", "2");
         cluster.site.setNameServer(node -> Optional.of(List.of("sim-a", "sim-b")));
@@ -102,7 +102,7 @@ class DiscoveryTest extends Scenarios {
     }
 
     @Test
-    void a_name_that_leads_nowhere_yet_is_told_and_asked_again() {
+    void unresolvable_seed_name_is_reported_and_retried() {
         cluster.seeds();
         cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", "1");
         Group a = cluster.start("a");
@@ -115,7 +115,7 @@ class DiscoveryTest extends Scenarios {
     }
 
     @Test
-    void too_few_that_have_met_wait_and_say_for_how_many() {
+    void nodes_below_the_bootstrap_quorum_wait_and_report_how_many_have_met() {
         cluster.seeds();
         cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", "3");
         cluster.site.setNameServer(node -> Optional.of(List.of("sim-a", "sim-b")));
@@ -127,7 +127,7 @@ class DiscoveryTest extends Scenarios {
     }
 
     @Test
-    void a_file_is_read_again_for_each_round(@TempDir Path folder) throws Exception {
+    void seed_file_is_reread_in_each_discovery_round(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("seeds");
         cluster.seeds();
         cluster.settings = cluster.settings.seeds("file:" + file).with("bootstrap.quorum", "2");
@@ -169,7 +169,7 @@ class DiscoveryTest extends Scenarios {
     }
 
     @Test
-    void settings_that_make_no_sense_are_refused_with_what_to_write() {
+    void invalid_discovery_settings_are_rejected_with_a_hint() {
         refused("bootstrap.quorum", List.of("dns:all:1"), "");
         refused("dns:HOST:PORT", List.of("dns:all"), "2");
         refused("file:/PATH", List.of("file:seeds"), "2");
@@ -177,7 +177,7 @@ class DiscoveryTest extends Scenarios {
     }
 
     @Test
-    void the_removed_setting_is_refused_with_the_two_contracts() {
+    void removed_unlisted_timeout_setting_is_rejected_and_the_error_names_both_alternatives() {
         cluster.seeds();
         cluster.settings = cluster.settings.with("unlisted.timeout.ms", "15000");
         String said = assertThrows(IllegalArgumentException.class, () -> cluster.start("a"))

@@ -22,12 +22,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DurableSeedsTest {
 
     @FixedSeeds(500)
-    void groups_outlive_all_their_processes(Seeds.Chunk seeds) {
+    void durable_groups_survive_a_crash_of_all_processes(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.DURABLE::pass);
     }
 
     @FixedSeeds(300)
-    void groups_outlive_slow_disks_and_crashes_during_stack_changes(Seeds.Chunk seeds) {
+    void durable_groups_survive_slow_disks_and_crashes_during_stack_changes(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.DURABLE_SLOW::pass);
     }
 
@@ -37,12 +37,12 @@ class DurableSeedsTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {55, 84, 339, 342, 357, 412, 1012, 1423, 10299, 61000416, 61005819})
-    void seeds_that_failed_once_pass(long seed) {
+    void seeds_that_failed_in_the_past_pass(long seed) {
         QuorumRuns.DURABLE.pass(seed);
     }
 
     @FixedSeeds(300)
-    void logs_go_on_over_another_transport(Seeds.Chunk seeds) {
+    void durable_logs_continue_after_a_transport_migration(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.DURABLE_TRANSPORTS::pass);
     }
 
@@ -53,7 +53,7 @@ class DurableSeedsTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {199, 531, 1308, 2021, 2432})
-    void seeds_that_failed_once_while_logs_moved_pass(long seed) {
+    void seeds_that_failed_in_the_past_during_transport_migrations_pass(long seed) {
         QuorumRuns.DURABLE_TRANSPORTS.pass(seed);
     }
 
@@ -62,7 +62,7 @@ class DurableSeedsTest {
      * last.
      */
     @Test
-    void a_group_that_was_moved_to_disk_outlives_its_processes_whatever_is_configured() {
+    void group_switched_to_durable_storage_survives_a_full_crash_despite_its_configured_stack() {
         ProtocolStack durable = new ProtocolStack("quorum", Map.of("storage", "durable"));
         for (int seed = 1; seed <= Seeds.scaled(20); seed++) {
             Schedule schedule = Schedule.quiet(seed, 3)
@@ -84,7 +84,7 @@ class DurableSeedsTest {
 
     @Test
     @Tag("full")
-    void groups_outlive_all_their_processes_with_fresh_seeds() {
+    void durable_groups_survive_a_crash_of_all_processes_with_fresh_seeds() {
         Seeds.fresh("quorum DURABLE", 40).forEach(QuorumRuns.DURABLE::pass);
     }
 }

@@ -54,7 +54,7 @@ class DurableStackChangeTest {
 
     @ParameterizedTest
     @EnumSource
-    void a_change_does_not_wait_for_a_snapshot_and_survives_a_power_cut(Change change) {
+    void stack_change_does_not_wait_for_a_snapshot_and_survives_a_power_cut(Change change) {
         DurableScenario scenario = withoutCompaction();
         for (String node : List.of("a", "b", "c")) {
             scenario.then(new Fault.SnapshotsSlow(node, 60_000, 1_500), 1);
@@ -105,7 +105,7 @@ class DurableStackChangeTest {
     }
 
     @Test
-    void a_voter_that_is_configured_with_tls_says_why_it_does_not_join_a_group_without_tls() {
+    void voter_configured_with_tls_reports_why_it_does_not_join_a_group_without_tls() {
         DurableScenario scenario = withoutCompaction().withExtraTransport("tls");
         scenario.kill("c")
                 .check("b", process -> scenario.tlsNodes.add("c"))

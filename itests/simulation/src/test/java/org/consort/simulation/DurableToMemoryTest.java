@@ -58,7 +58,7 @@ class DurableToMemoryTest {
     }
 
     @Test
-    void a_log_is_not_given_up_by_an_omitted_setting_or_by_force() {
+    void durable_log_is_not_dropped_by_an_omitted_storage_setting_or_by_a_forced_change() {
         for (Fault mistake : List.of(
                 new Fault.ChangeStack("b", QUORUM),
                 new Fault.ChangeStack("b", RING),
@@ -69,7 +69,7 @@ class DurableToMemoryTest {
     }
 
     @Test
-    void a_member_may_crash_at_any_moment_and_no_log_is_left() {
+    void all_logs_are_deleted_even_if_a_member_crashes_at_any_point_of_the_change() {
         for (long seed : seeds()) {
             List<Schedule.Timed> faults = changesAndOneCrash(seed);
             History history = run(seed, faults);
@@ -82,7 +82,7 @@ class DurableToMemoryTest {
 
     /** The new log may begin while the old one is being deleted. */
     @Test
-    void a_group_that_returns_to_disk_keeps_its_new_log() {
+    void group_that_switches_back_to_durable_storage_keeps_its_new_log() {
         for (long seed : seeds()) {
             SeededRandom random = new SeededRandom(seed);
             History history = run(
@@ -99,7 +99,7 @@ class DurableToMemoryTest {
 
     @Test
     @Tag("full") // A sample of the seeds does not produce every kind of restart.
-    void an_old_log_is_never_taken_for_the_current_state() {
+    void outdated_log_is_never_mistaken_for_the_current_state() {
         Set<Restart> seen = EnumSet.noneOf(Restart.class);
         for (long seed = 1; seed <= Seeds.scaled(60, 60); seed++) {
             seen.add(killAllDuringTheChange(seed));
@@ -136,7 +136,7 @@ class DurableToMemoryTest {
 
     /** Two nodes recover up to the change, while the third one may be running beyond it. */
     @Test
-    void a_majority_that_restarts_does_not_continue_beside_a_running_member() {
+    void restarted_majority_does_not_diverge_from_a_member_that_is_still_running() {
         for (long seed : seeds()) {
             SeededRandom random = new SeededRandom(seed);
             long crashMillis = CHANGE_MILLIS + random.between(0, 40);

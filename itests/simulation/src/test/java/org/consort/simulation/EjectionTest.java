@@ -79,7 +79,7 @@ class EjectionTest {
     class Scripted extends Scenarios {
 
         @Test
-        void a_member_that_ejects_itself_comes_back_under_a_new_incarnation_with_the_state() {
+        void member_that_ejects_itself_rejoins_with_a_new_incarnation_and_the_groups_state() {
             cluster.startAll("a", "b", "c");
             for (String name : List.of("c", "a")) {
                 add("b", "before " + name);
@@ -93,7 +93,7 @@ class EjectionTest {
         }
 
         @Test
-        void one_of_two_that_ejects_itself_does_not_block_the_other() {
+        void member_that_ejects_itself_from_a_group_of_two_does_not_block_the_other_member() {
             cluster.seeds("a", "b");
             cluster.startAll("a", "b");
             MemberId before = cluster.group("b").self();
@@ -107,7 +107,7 @@ class EjectionTest {
         }
 
         @Test
-        void a_member_that_the_log_ejects_goes_by_itself_at_once() {
+        void member_ejected_by_a_log_entry_leaves_immediately() {
             cluster.startAll("a", "b", "c");
             MemberId before = cluster.group("c").self();
             long began = cluster.nowNanos();
@@ -121,7 +121,7 @@ class EjectionTest {
         }
 
         @Test
-        void a_member_that_does_not_go_by_itself_is_taken_for_gone() {
+        void ejected_member_that_does_not_leave_by_itself_is_removed_by_the_other_members() {
             cluster.startAll("a", "b", "c");
             MemberId before = cluster.group("c").self();
 
@@ -131,7 +131,7 @@ class EjectionTest {
         }
 
         @Test
-        void one_that_is_ejected_again_and_again_waits_longer_each_time_and_says_why() {
+        void repeatedly_ejected_member_backs_off_longer_each_time_and_reports_the_reason() {
             cluster.startAll("a", "b", "c");
             List<Long> waits = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
@@ -151,7 +151,7 @@ class EjectionTest {
         }
 
         @Test
-        void the_last_member_stays_and_says_why() {
+        void last_member_stays_active_after_ejecting_itself_and_reports_the_reason() {
             cluster.seeds("a");
             cluster.startAll("a");
             MemberId before = cluster.group("a").self();
@@ -168,7 +168,7 @@ class EjectionTest {
         }
 
         @Test
-        void if_all_eject_themselves_at_once_the_group_keeps_its_state() {
+        void group_keeps_its_state_if_all_members_eject_themselves_at_once() {
             cluster.startAll("a", "b", "c");
             add("a", "kept");
             long timeline = cluster.group("a").view().timeline();
@@ -186,7 +186,7 @@ class EjectionTest {
         }
 
         @Test
-        void a_member_that_leaves_takes_nothing_and_answers_no_votes() {
+        void ejected_member_accepts_no_submissions_and_answers_no_votes_while_it_leaves() {
             cluster.startAll("a", "b", "c");
             ejectSelf("a");
             cluster.run(10);

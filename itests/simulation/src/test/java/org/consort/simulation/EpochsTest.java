@@ -144,7 +144,7 @@ class EpochsTest {
     }
 
     @Test
-    void what_the_old_epoch_no_longer_counted_is_ordered_in_the_new_one_in_its_order() {
+    void blocks_left_over_from_the_old_epoch_are_delivered_in_the_new_epoch_in_their_original_order() {
         log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
         submit("one");
         submit("end");
@@ -165,8 +165,8 @@ class EpochsTest {
     }
 
     @Test
-    void every_slab_is_let_go_in_the_end() {
-        what_the_old_epoch_no_longer_counted_is_ordered_in_the_new_one_in_its_order();
+    void every_slab_is_released_after_the_epochs_are_closed() {
+        blocks_left_over_from_the_old_epoch_are_delivered_in_the_new_epoch_in_their_original_order();
         log.epochs.closeRetired();
         log.epochs.close();
         for (Slab slab : slabs) {
@@ -175,7 +175,7 @@ class EpochsTest {
     }
 
     @Test
-    void frames_of_another_transport_than_the_epochs_go_nowhere() {
+    void frames_from_a_transport_that_their_epoch_does_not_use_are_dropped() {
         NetworkPath other = path("other");
         log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
         Protocol past = log.epochs.protocolOrNull();
@@ -188,7 +188,7 @@ class EpochsTest {
     }
 
     @Test
-    void frames_of_a_past_epoch_go_to_its_machine_and_of_a_coming_one_nowhere() {
+    void frames_of_a_past_epoch_reach_its_protocol_and_frames_of_a_future_epoch_are_dropped() {
         log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
         Protocol past = log.epochs.protocolOrNull();
         log.epochs.end();
@@ -226,7 +226,7 @@ class EpochsTest {
     }
 
     @Test
-    void an_engine_is_prepared_until_it_is_ready_but_only_for_20_seconds() throws IOException {
+    void engine_protocol_is_polled_until_it_is_ready_and_times_out_after_20_seconds() throws IOException {
         log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
         Observed engine = new Observed();
         ResolvedStack next = new ResolvedStack(engine, stack.settings(), PATH);

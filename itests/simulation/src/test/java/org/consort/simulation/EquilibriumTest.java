@@ -39,7 +39,7 @@ class EquilibriumTest {
     private static final long MILLIS = 6_000;
 
     @Test
-    void each_kind_passes_fixed_seeds() {
+    void each_kind_of_agreement_passes_fixed_seeds() {
         int[] done = new int[2];
         Seeds.fixed(20).forEach(seed -> {
             EquilibriumWorkload equilibrium = new EquilibriumWorkload(seed, EquilibriumFlaw.NONE);
@@ -73,7 +73,7 @@ class EquilibriumTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {16, 1_840_670_068_915_204L})
-    void each_kind_passes_seeds_that_failed(long seed) {
+    void each_kind_of_agreement_passes_seeds_that_failed_in_the_past(long seed) {
         pass(new EquilibriumWorkload(seed, EquilibriumFlaw.NONE), seed);
     }
 
@@ -97,7 +97,7 @@ class EquilibriumTest {
 
     @Test
     @Tag("full")
-    void each_kind_passes_fresh_seeds() {
+    void each_kind_of_agreement_passes_fresh_seeds() {
         Seeds.fresh("equilibrium", 4).forEach(seed -> pass(new EquilibriumWorkload(seed, EquilibriumFlaw.NONE), seed));
     }
 
@@ -109,7 +109,7 @@ class EquilibriumTest {
         "STEPS_TOO_FAR, ApproximateAgreement"
     })
     @Tag("full")
-    void an_agreement_that_is_wrong_is_caught(EquilibriumFlaw flaw, String property) {
+    void checkers_detect_each_planted_agreement_bug(EquilibriumFlaw flaw, String property) {
         for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             EquilibriumWorkload equilibrium = new EquilibriumWorkload(seed, flaw);
             SimResult result = run(equilibrium, schedule(seed, false));

@@ -49,7 +49,7 @@ class FailureTableTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
-    void the_documented_number_of_members_may_fail_at_the_same_time(int members) throws IOException {
+    void group_tolerates_the_documented_number_of_simultaneous_failures(int members) throws IOException {
         List<Integer> row = row(members);
 
         assertTolerates(row.get(0), members, Failure.REPORTED, RingRuns::whole);
@@ -62,7 +62,7 @@ class FailureTableTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
-    void members_may_fail_one_by_one_until_one_is_left_or_two_without_reports(int members) {
+    void group_tolerates_sequential_failures_down_to_one_member_or_down_to_two_without_crash_reports(int members) {
         for (Function<Schedule, SimResult> stack :
                 List.<Function<Schedule, SimResult>>of(RingRuns::whole, QuorumRuns::whole)) {
             assertTolerates(members - 1, members, Failure.REPORTED_ONE_BY_ONE, stack);
@@ -72,7 +72,7 @@ class FailureTableTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
-    void the_last_survivor_continues_without_reports(int members) {
+    void last_survivor_policy_lets_one_member_continue_without_crash_reports(int members) {
         assertTolerates(
                 members - 1,
                 members,
@@ -82,7 +82,7 @@ class FailureTableTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void as_many_members_as_the_resilience_may_fail(int resilience) {
+    void ring_tolerates_as_many_simultaneous_crashes_as_its_resilience_setting(int resilience) {
         Map<String, String> settings = Map.of("resilience", String.valueOf(resilience));
         assertTolerates(
                 resilience,
@@ -93,7 +93,7 @@ class FailureTableTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
-    void all_machines_of_a_durable_group_may_lose_power(int members) {
+    void durable_group_survives_a_power_loss_of_all_machines(int members) {
         SimResult result =
                 QuorumRuns.kept(Schedule.quiet(1, members).faults(Schedule.at(300, new Fault.KillAll(true, 50))));
 

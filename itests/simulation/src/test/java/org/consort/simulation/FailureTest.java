@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class FailureTest extends Scenarios {
 
     @Test
-    void a_crash_with_evidence_removes_a_member_at_once() {
+    void member_with_a_reported_crash_is_removed_immediately() {
         cluster.startAll("a", "b", "c");
         long before = cluster.nowNanos();
 
@@ -39,7 +39,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void a_crash_report_is_renewed_while_the_view_stays_the_same() {
+    void crash_report_is_renewed_periodically_even_without_a_view_change() {
         cluster.seeds("a", "b");
         cluster.startAll("a", "b");
         cluster.run(1000);
@@ -53,7 +53,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void crashes_one_by_one_leave_a_single_survivor_that_goes_on() {
+    void single_survivor_continues_after_the_other_members_crash_one_by_one() {
         cluster.startAll("a", "b", "c");
         cluster.kill("a");
         cluster.awaitTogether("b", "c");
@@ -66,7 +66,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_was_paused_too_long_comes_back_under_a_new_incarnation_with_the_state() {
+    void member_paused_for_too_long_rejoins_with_a_new_incarnation_and_the_groups_state() {
         cluster.startAll("a", "b", "c");
         MemberId before = cluster.group("c").self();
 
@@ -82,7 +82,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void what_an_excluded_member_had_submitted_is_unknown_and_what_it_never_sent_is_rejected() {
+    void excluded_members_sent_submissions_are_unknown_and_its_unsent_submissions_are_not_executed() {
         cluster.settings = cluster.settings.with(protocol + ".window.bytes", "4096");
         cluster.startAll("a", "b", "c");
         cluster.cutBoth("c", "a");
@@ -101,7 +101,7 @@ class FailureTest extends Scenarios {
 
     /** The others then learn its view only from its request to yield. */
     @Test
-    void a_member_that_is_excluded_before_its_first_heartbeat_has_not_diverged() {
+    void member_excluded_before_its_first_heartbeat_is_treated_as_excluded_and_not_as_diverged() {
         cluster.site.dropFrames((from, frame) ->
                 from.name().equals("c") && SentFrame.bytes(frame).get(0) == FrameKind.HEARTBEAT);
         cluster.startAll("a", "b", "c");
@@ -118,7 +118,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void a_minority_is_blocked_and_says_so() {
+    void minority_is_blocked_and_reports_the_reason() {
         cluster.startAll("a", "b", "c");
         cluster.run(100);
         cluster.cutBoth("c", "a");
@@ -128,7 +128,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void a_silence_of_this_node_itself_makes_it_suspect_nobody() {
+    void node_suspects_no_other_member_after_its_own_pause() {
         cluster.startAll("a", "b", "c");
         // Shorter than the suspicion timeout of the others, longer than its own tick.
         cluster.pause("a");
@@ -155,7 +155,8 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void last_survivors_go_on_apart_and_the_lesser_side_gives_way_with_its_state_on_file() throws Exception {
+    void last_survivor_sides_continue_separately_and_the_smaller_side_yields_and_writes_a_rescue_file()
+            throws Exception {
         useLastSurvivorPolicy();
         cluster.startAll("a", "b", "c");
         List<Path> files = cluster.rescueFiles("c");
@@ -177,7 +178,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void a_member_leaves_in_good_order_with_all_it_submitted() {
+    void graceful_leave_completes_pending_submissions_and_causes_no_suspicion() {
         cluster.startAll("a", "b", "c");
         CompletableFuture<Outcome<ByteBuffer>> last = cluster.history("a").add("last words");
         CompletableFuture<Void> left = cluster.group("a").leave();
@@ -190,7 +191,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void a_model_that_throws_stops_its_member_loudly_and_nobody_hangs() {
+    void model_that_throws_stops_its_member_reports_the_cause_and_completes_the_pending_request() {
         cluster.seeds();
         cluster.startAll("a");
         CompletableFuture<Outcome<ByteBuffer>> outcome = cluster.history("a").add("boom");
@@ -204,7 +205,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_has_no_memory_to_end_applies_nothing_more_and_ends_later() {
+    void member_that_runs_out_of_memory_while_failing_applies_no_more_entries_and_leaves_later() {
         cluster.startAll("a", "b", "c");
         List<String> applied = cluster.history("c").entries;
         cluster.submit("a", "full heap at c");
@@ -284,7 +285,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void a_callback_that_hangs_bounds_memory_and_does_not_stop_heartbeats() {
+    void blocked_callback_causes_back_pressure_with_bounded_memory_and_does_not_stop_heartbeats() {
         cluster.seeds("a", "b");
         cluster.settings = cluster.settings.with("callback.limit.bytes", "65536");
         cluster.startAll("a", "b");
@@ -318,7 +319,7 @@ class FailureTest extends Scenarios {
 
     /** Nothing piles up, but no future of that node completes. */
     @Test
-    void a_blocked_callback_is_a_condition_of_an_idle_node() {
+    void blocked_callback_is_reported_in_the_status_even_on_an_idle_node() {
         cluster.seeds("a", "b");
         cluster.startAll("a", "b");
         cluster.jvm("b").hold("callbacks");
@@ -335,7 +336,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void a_state_that_takes_long_to_write_holds_nobody_up_while_a_member_is_missing() {
+    void stalled_snapshot_thread_does_not_block_writes_while_a_member_is_missing() {
         cluster.settings = cluster.settings.with("callback.limit.bytes", "65536");
         cluster.startAll("a", "b", "c");
         cluster.cutBoth("a", "c");
@@ -352,7 +353,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_was_excluded_again_waits_although_its_sponsor_does_not_hold_it_back() {
+    void repeatedly_excluded_member_delays_its_own_rejoin_even_if_its_sponsor_has_no_damping() {
         cluster.settings = cluster.settings.with("damping.ms", "0");
         cluster.startAll("a", "b");
         cluster.settings = cluster.settings.with("damping.ms", "5000");
@@ -375,7 +376,7 @@ class FailureTest extends Scenarios {
      * let the excluded one in again at once.
      */
     @Test
-    void a_member_that_drops_out_again_has_to_wait_although_not_everybody_suspected_it() {
+    void repeatedly_excluded_member_must_wait_to_rejoin_even_if_not_all_members_suspected_it() {
         cluster.startAll("a", "b", "c");
         cluster.cut("a", "b");
         cluster.awaitTogether("a", "c");

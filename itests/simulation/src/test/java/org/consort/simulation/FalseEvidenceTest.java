@@ -21,7 +21,7 @@ class FalseEvidenceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ring", "quorum"})
-    void closed_ports_do_not_create_a_second_history(String protocol) {
+    void closed_ports_do_not_cause_a_split_brain(String protocol) {
         int nodes = protocol.equals("ring") ? 3 : 2;
         List<Schedule.Timed> faults = new ArrayList<>();
         faults.add(Schedule.at(500, new Fault.Split(Set.of("a"), 600)));

@@ -44,7 +44,7 @@ class FirstLogTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 30, 60, 120, 250, 500})
-    void a_pair_heals_if_a_voter_loses_power_before_or_while_it_writes_its_first_snapshot(long afterMillis) {
+    void group_of_two_recovers_if_a_voter_loses_power_before_or_while_it_writes_its_first_snapshot(long afterMillis) {
         beginChangeWithSlowDiskAtB();
         pass(afterMillis);
         b.kill(true);
@@ -55,7 +55,7 @@ class FirstLogTest {
     }
 
     @Test
-    void the_voter_gets_the_state_from_a_node_that_has_restarted_with_its_log() {
+    void voter_without_a_log_gets_the_state_from_a_node_that_restarted_with_its_log() {
         beginChangeWithSlowDiskAtB();
         b.kill(true);
         pass(1_000);
@@ -66,7 +66,7 @@ class FirstLogTest {
     }
 
     @Test
-    void a_voter_with_a_lost_disk_does_not_take_its_vote() {
+    void voter_that_lost_its_disk_does_not_regain_its_vote() {
         beginChangeWithSlowDiskAtB();
         awaitServing(a, b);
         b.kill(true);
@@ -93,7 +93,7 @@ class FirstLogTest {
     }
 
     @Test
-    void the_change_is_refused_if_a_member_can_not_write_to_its_disk() {
+    void change_to_durable_storage_is_refused_if_a_member_cannot_write_to_its_disk() {
         bootstrap(a, b);
         b.breakDisk(true);
         Outcome<?> outcome = ask(a, group -> group.admin().changeStack(DURABLE));
@@ -106,7 +106,7 @@ class FirstLogTest {
     }
 
     @Test
-    void the_change_is_not_done_before_the_state_is_on_disk() {
+    void change_to_durable_storage_does_not_complete_before_the_state_is_on_disk() {
         bootstrap(a);
         a.slowDisk(50);
         CompletableFuture<Object> change = new CompletableFuture<>();
@@ -122,7 +122,7 @@ class FirstLogTest {
     }
 
     @Test
-    void the_change_is_refused_if_a_disk_hangs() {
+    void change_to_durable_storage_is_refused_if_a_disk_hangs() {
         bootstrap(a, b);
         b.slowDisk(3_600_000);
         Outcome<?> outcome = ask(a, group -> group.admin().changeStack(DURABLE));
@@ -131,7 +131,7 @@ class FirstLogTest {
     }
 
     @Test
-    void a_refused_change_does_not_keep_a_node_from_being_renamed() {
+    void node_can_be_renamed_after_a_refused_change_to_durable_storage() {
         bootstrap(a, b, c);
         b.breakDisk(true);
         assertFalse(ask(a, group -> group.admin().changeStack(DURABLE)).isDone());
@@ -166,7 +166,7 @@ class FirstLogTest {
 
     @ParameterizedTest
     @ValueSource(longs = {5, 50, 200})
-    void a_voter_keeps_its_vote_if_its_previous_log_is_deleted_late(long diskMillis) {
+    void voter_keeps_its_vote_if_the_deletion_of_its_previous_log_is_delayed(long diskMillis) {
         bootstrap(a, b);
         ask(a, group -> group.admin().changeStack(DURABLE)).orThrow();
         pass(1_000);
@@ -182,7 +182,7 @@ class FirstLogTest {
     }
 
     @Test
-    void a_voter_gets_one_snapshot_however_long_the_group_stays_blocked() {
+    void voter_is_sent_only_one_snapshot_while_the_group_stays_blocked() {
         List<SimMachine> others = List.of(b, c, site.machine("d"));
         bootstrap(a, b, c, others.get(2));
         others.forEach(machine -> machine.slowDisk(300));
@@ -198,7 +198,7 @@ class FirstLogTest {
     }
 
     @Test
-    void a_restarted_node_sends_the_voter_to_the_new_transport() {
+    void restarted_node_redirects_a_voter_without_a_log_to_the_new_transport() {
         try (ScriptedCluster cluster = new ScriptedCluster("ring")) {
             cluster.keepsFiles = true;
             cluster.seeds("a", "b");

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 class FirstViewTest {
 
     @Test
-    void a_bootstrap_node_is_joining_until_it_has_a_view_although_its_protocol_stalls_at_once() {
+    void bootstrap_node_stays_joining_until_it_has_a_view_even_if_its_protocol_stalls_immediately() {
         assertEquals("view", bootstrap(new StallsAtStart()).get(0));
     }
 
     @Test
-    void a_bootstrap_node_does_not_blame_its_disk() {
+    void durable_bootstrap_node_becomes_active_without_first_reporting_blocked() {
         assertEquals(
                 List.of("view", "ACTIVE"),
                 bootstrap(new QuorumFactory()).stream().distinct().toList());

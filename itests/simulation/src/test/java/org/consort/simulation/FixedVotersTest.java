@@ -47,7 +47,7 @@ class FixedVotersTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_voter_that_is_behind_completes_a_majority(long seed) {
+    void lagging_voter_counts_towards_the_majority(long seed) {
         new DurableScenario(seed, 3)
                 .kill("c")
                 .serves("a")
@@ -60,7 +60,7 @@ class FixedVotersTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_voter_that_has_missed_epochs_completes_a_majority(long seed) {
+    void voter_that_missed_epochs_counts_towards_the_majority(long seed) {
         new DurableScenario(seed, 3)
                 .kill("c")
                 .then(new Fault.ChangeStack(
@@ -77,7 +77,7 @@ class FixedVotersTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_voter_that_was_cut_off_completes_a_majority(long seed) {
+    void previously_partitioned_voter_counts_towards_the_majority(long seed) {
         new DurableScenario(seed, 3)
                 .then(new Fault.Split(Set.of("c"), 1_200))
                 .kill("b")
@@ -87,7 +87,7 @@ class FixedVotersTest {
 
     @ParameterizedTest
     @CsvSource({"1, d, c", "2, c, d"})
-    void a_voter_returns_beside_a_learner_that_it_reaches_only_one_way(long seed, String from, String to) {
+    void voter_rejoins_although_its_link_with_a_learner_works_in_only_one_direction(long seed, String from, String to) {
         new DurableScenario(seed, 3)
                 .start("d")
                 .hasVoters("d", "a b c")
@@ -103,7 +103,7 @@ class FixedVotersTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_new_disk_has_no_vote_until_it_replaces_the_old_one(long seed) {
+    void node_with_a_new_disk_cannot_vote_until_it_replaces_its_old_voter_entry(long seed) {
         new DurableScenario(seed, 3)
                 .then(new Fault.Kill("c", true, Fault.DiskFate.EMPTIED, 10))
                 .serves("c")
@@ -120,7 +120,7 @@ class FixedVotersTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_group_grows_to_five_and_shrinks_to_three_without_its_leader(long seed) {
+    void voters_can_grow_to_five_and_shrink_to_three_even_if_the_leader_is_removed(long seed) {
         new DurableScenario(seed, 3)
                 .start("d")
                 .start("e")
@@ -137,7 +137,7 @@ class FixedVotersTest {
     }
 
     @Test
-    void a_change_that_would_lose_the_majority_is_refused() {
+    void voter_change_that_would_lose_the_majority_is_refused() {
         new DurableScenario(1, 3)
                 .kill("c")
                 .isRefused("a", "b", "", "have no majority without c")
@@ -152,7 +152,7 @@ class FixedVotersTest {
     }
 
     @Test
-    void the_status_says_how_many_more_failures_the_group_can_bear() {
+    void status_reports_how_many_more_failures_the_group_tolerates() {
         new DurableScenario(2, 5)
                 .has("a", status -> status.isHealthy() && status.failureTolerance() == 2)
                 .kill("a")
@@ -171,7 +171,7 @@ class FixedVotersTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_voter_with_a_full_disk_does_not_keep_a_healthy_one_out(long seed) {
+    void voter_with_a_full_disk_does_not_prevent_a_healthy_voter_from_rejoining(long seed) {
         new DurableScenario(seed, 3)
                 .then(new Fault.DiskFull("b", 60_000), 1)
                 .kill("c")
@@ -182,7 +182,7 @@ class FixedVotersTest {
     }
 
     @Test
-    void a_change_that_too_few_disks_can_store_does_not_stop_the_group() {
+    void voter_change_that_too_few_disks_can_store_fails_without_blocking_the_group() {
         new DurableScenario(2, 3)
                 .then(new Fault.DiskFull("c", 60_000))
                 .expect(
@@ -196,7 +196,7 @@ class FixedVotersTest {
     }
 
     @Test
-    void a_group_that_returns_to_disk_does_not_wait_for_its_bootstrap_nodes() {
+    void group_that_switches_back_to_durable_storage_does_not_wait_for_its_original_voters() {
         ProtocolStack quorum = ProtocolStack.of("quorum");
         new DurableScenario(2, 3)
                 .start("d")
@@ -212,7 +212,7 @@ class FixedVotersTest {
     }
 
     @Test
-    void a_change_to_disk_is_refused_if_a_member_has_no_space() {
+    void change_to_durable_storage_is_refused_if_a_member_has_no_disk_space() {
         ProtocolStack quorum = ProtocolStack.of("quorum");
         new DurableScenario(1, 2)
                 .then(new Fault.ChangeStack("a", quorum.with("storage", "memory")))
@@ -227,7 +227,7 @@ class FixedVotersTest {
     }
 
     @Test
-    void the_only_voter_can_leave_its_learners() {
+    void sole_voter_can_leave_and_rejoin_while_only_learners_remain() {
         new DurableScenario(2, 3)
                 .changes("a", "b c", "")
                 .then(new Fault.Leave("a"))
@@ -238,7 +238,7 @@ class FixedVotersTest {
     }
 
     @Test
-    void no_write_is_acknowledged_before_all_configured_members_vote() {
+    void no_write_is_acknowledged_before_all_configured_members_are_voters() {
         List<Integer> voters = new ArrayList<>();
         ClusterSim.runOnce(DurableScenario.PLAN, new DurableScenario(2, 5).schedule, Trace.none(), process -> {
                     Group group = process.group();
@@ -283,7 +283,7 @@ class FixedVotersTest {
 
     /** Voters die and return in quick succession. Whichever majority runs in the end has to serve. */
     @FixedSeeds(50)
-    void any_majority_serves(Seeds.Chunk seeds) {
+    void any_majority_of_voters_serves_requests(Seeds.Chunk seeds) {
         seeds.forEach(FixedVotersTest::churn);
     }
 

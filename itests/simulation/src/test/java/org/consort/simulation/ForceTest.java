@@ -79,7 +79,7 @@ class ForceTest {
     }
 
     @Test
-    void a_wedged_group_goes_on_with_those_that_are_left_and_keeps_all_that_they_had() {
+    void forced_group_continues_with_the_remaining_members_and_keeps_all_their_entries() {
         for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             SimResult result = run(
                     seed,
@@ -106,7 +106,7 @@ class ForceTest {
      * or not.
      */
     @Test
-    void all_that_anybody_had_survives_the_loss_of_half_of_the_members() {
+    void every_delivered_entry_survives_a_force_after_half_of_the_members_are_lost() {
         for (long seed = 1; seed <= Seeds.scaled(20, 2); seed++) {
             SimResult result = run(
                     seed,
@@ -122,7 +122,7 @@ class ForceTest {
     }
 
     @Test
-    void a_group_that_orders_is_not_forced_unless_the_operator_insists() {
+    void group_that_is_not_blocked_is_forced_only_if_the_operator_insists() {
         SimResult kept = run(1, 3, at(500, new Fault.Force("b", RING, Force.IF_BLOCKED)));
         assertEquals(List.of(), forced(kept));
         SimResult insisted = run(1, 3, at(500, new Fault.Force("b", RING, Force.EVEN_IF_ORDERING)));
@@ -130,7 +130,7 @@ class ForceTest {
     }
 
     @Test
-    void members_that_come_back_while_it_is_forced_end_on_the_forced_timeline() {
+    void members_that_reconnect_during_a_force_end_up_on_the_forced_timeline() {
         for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             // The side of three continues; that of two is wedged, and is forced right around the heal.
             SimResult result = run(
@@ -143,7 +143,7 @@ class ForceTest {
     }
 
     @Test
-    void of_two_forces_on_two_sides_one_timeline_is_left() {
+    void only_one_timeline_remains_after_both_sides_of_a_partition_were_forced() {
         for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             SimResult result = run(
                     seed,
@@ -158,7 +158,7 @@ class ForceTest {
     }
 
     @Test
-    void a_crash_in_the_middle_leaves_the_group_as_it_was_or_forced() {
+    void crash_during_a_force_leaves_the_group_either_unchanged_or_forced() {
         for (long seed = 1; seed <= Seeds.scaled(20, 2); seed++) {
             List<Schedule.Timed> faults = new ArrayList<>(List.of(
                     at(300, new Fault.Crash("a", false, -1)),
@@ -176,7 +176,7 @@ class ForceTest {
 
     /** The forced group refuses them until the operator has moved their logs away. */
     @Test
-    void members_that_come_back_with_their_logs_on_disk_join_the_forced_timeline() {
+    void members_that_restart_with_their_old_logs_end_up_on_the_forced_timeline() {
         for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             SimResult result = QuorumRuns.kept(Schedule.quiet(seed, 3)
                     .load(LOAD)
@@ -195,7 +195,7 @@ class ForceTest {
      * of them has lost its disk.
      */
     @Test
-    void a_node_that_can_not_recover_the_group_from_its_log_goes_on_with_it() {
+    void node_that_cannot_recover_the_group_alone_can_be_forced_to_continue_from_its_log() {
         for (long seed = 1; seed <= Seeds.scaled(10, 3); seed++) {
             Fault lost = seed % 3 == 0
                     ? new Fault.Kill("b", true, Fault.DiskFate.EMPTIED, 200)
@@ -220,7 +220,7 @@ class ForceTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"a", "b", "c"})
-    void a_node_that_goes_on_with_its_log_keeps_the_entries_of_all_members(String last) {
+    void node_forced_to_continue_from_its_log_keeps_the_entries_of_all_members(String last) {
         for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             List<Schedule.Timed> faults = new ArrayList<>();
             for (String who : List.of("a", "b", "c")) {
@@ -241,7 +241,7 @@ class ForceTest {
     }
 
     @Test
-    void an_operator_can_unite_two_forced_sides_on_disk_amid_crashes() {
+    void operator_can_reunite_two_forced_sides_of_a_durable_group_despite_crashes() {
         for (long seed = 1; seed <= Seeds.scaled(60); seed++) {
             SeededRandom random = new SeededRandom(seed);
             List<Schedule.Timed> faults = new ArrayList<>(List.of(
@@ -264,14 +264,14 @@ class ForceTest {
     }
 
     @Test
-    void groups_that_are_forced_amid_all_faults_pass_fixed_seeds() {
+    void forced_groups_pass_fixed_seeds_with_all_kinds_of_faults() {
         for (long seed = 1; seed <= Seeds.scaled(60); seed++) {
             QuorumRuns.FORCED.pass(seed);
         }
     }
 
     @Test
-    void groups_on_disk_that_are_forced_amid_all_faults_pass_fixed_seeds() {
+    void forced_durable_groups_pass_fixed_and_fresh_seeds_with_all_kinds_of_faults() {
         for (long seed = 1; seed <= Seeds.scaled(60); seed++) {
             QuorumRuns.FORCED_DURABLE.pass(seed);
         }
@@ -291,7 +291,7 @@ class ForceTest {
                 1_841_071_479_702_531L,
                 1_797_921_477_002_292L
             })
-    void seeds_on_disk_that_failed_once_pass(long seed) {
+    void forced_durable_groups_pass_seeds_that_failed_in_the_past(long seed) {
         QuorumRuns.FORCED_DURABLE.pass(seed);
     }
 

@@ -78,7 +78,7 @@ class FrozenFramesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void the_host_reads_and_writes_the_same_frames(Path release) throws IOException {
+    void host_frames_are_decoded_and_encoded_as_in_each_release(Path release) throws IOException {
         List<String> frames = Files.readAllLines(release.resolve("host.txt"));
 
         assertFalse(frames.isEmpty());
@@ -92,7 +92,8 @@ class FrozenFramesTest {
     /** The follower gets only the recorded frames: the other members never run. */
     @ParameterizedTest
     @MethodSource("releases")
-    void a_follower_delivers_the_same_messages_and_views(Path release) throws IOException {
+    void follower_delivers_the_recorded_messages_and_views_from_the_frames_of_each_release(Path release)
+            throws IOException {
         for (ProtocolFactory protocol : PROTOCOLS) {
             ProtocolSim sim = started(protocol);
             Protocol follower = sim.machine(FOLLOWER);
@@ -110,7 +111,7 @@ class FrozenFramesTest {
 
     @Test
     @EnabledIfSystemProperty(named = "consort.freeze", matches = "\\d+\\.\\d+")
-    void writes_the_frames_of_a_release() throws IOException {
+    void generate_the_frozen_frames_for_a_new_release() throws IOException {
         Path release = Files.createDirectories(RELEASES.resolve(System.getProperty("consort.freeze")));
         Files.write(
                 release.resolve("host.txt"), samples().stream().map(Sample::hex).toList(), CREATE_NEW);

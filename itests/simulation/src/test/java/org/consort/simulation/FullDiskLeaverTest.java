@@ -15,7 +15,7 @@ class FullDiskLeaverTest {
     private static final Schedule.Load LOAD = new Schedule.Load(4_000, 20_000, 100, 1);
 
     @Test
-    void a_member_that_leaves_waits_for_its_full_disk() {
+    void leaving_member_waits_for_its_full_disk_without_spinning() {
         for (long later = 0; later < Seeds.scaled(8); later++) {
             for (String who : List.of("b", "c", "d", "e")) {
                 Schedule schedule = Schedule.quiet(later, 5)

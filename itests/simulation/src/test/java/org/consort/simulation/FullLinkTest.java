@@ -66,7 +66,7 @@ class FullLinkTest {
         "quorum, 3, 3,   20, 1000000, ATOMIC,      20, 0.8,  2500",
         "quorum, 3, 3,   20,   32768, RELIABLE,    10, 0.9,   500"
     })
-    void load_alone_costs_no_lock_no_leader_and_no_member(
+    void saturated_links_cause_no_lease_expiry_leader_change_or_exclusion(
             String protocol,
             int members,
             int senders,
@@ -109,7 +109,7 @@ class FullLinkTest {
         "quorum, 7, 7,   20,   32000, ATOMIC,      10, 0.9,  2500",
         "ring,   7, 7,   20,  128000, ATOMIC,      10, 0.8,  1200"
     })
-    void nor_does_it_when_five_or_seven_members_send(
+    void saturated_links_cause_no_lease_expiry_leader_change_or_exclusion_with_5_or_7_senders(
             String protocol,
             int members,
             int senders,
@@ -119,13 +119,13 @@ class FullLinkTest {
             int seconds,
             double share,
             long writeMillis) {
-        load_alone_costs_no_lock_no_leader_and_no_member(
+        saturated_links_cause_no_lease_expiry_leader_change_or_exclusion(
                 protocol, members, senders, mbits, size, level, seconds, share, writeMillis);
     }
 
     @ParameterizedTest
     @CsvSource({"ring, up", "quorum, up", "quorum, down"})
-    void a_member_on_a_slow_link_does_not_hold_the_others_back(String protocol, String direction) {
+    void member_on_a_slow_link_does_not_throttle_the_other_members(String protocol, String direction) {
         start(protocol, 3);
         users.forEach(user -> site.limitUplink(user.machine, 100 * MBIT));
         if (direction.equals("up")) {
@@ -146,7 +146,7 @@ class FullLinkTest {
 
     @ParameterizedTest
     @CsvSource({"0", "5000"})
-    void members_that_begin_to_send_under_load_do_not_take_the_queue_for_distance(long apartMillis) {
+    void members_that_start_sending_under_load_do_not_mistake_queueing_delay_for_network_latency(long apartMillis) {
         start("quorum", 5);
         users.forEach(user -> site.limitUplink(user.machine, 20 * MBIT));
 
@@ -168,7 +168,7 @@ class FullLinkTest {
         "quorum,  32768, RELIABLE",
         "quorum, 128000, RELIABLE"
     })
-    void a_group_that_begins_with_large_messages_keeps_its_locks_and_its_leader(
+    void group_that_starts_with_large_messages_keeps_its_locks_and_its_leader(
             String protocol, int size, Delivery level) {
         start(protocol, 7);
         users.forEach(user -> site.limitUplink(user.machine, 20 * MBIT));
@@ -340,7 +340,7 @@ class FullLinkTest {
 
         @ParameterizedTest
         @ValueSource(ints = {1, 2, 3})
-        void a_group_is_bootstrapped_and_carries_a_state_over_links_with_little_room(int room) {
+        void bootstrap_and_state_transfer_work_over_links_with_tiny_queues(int room) {
             cluster.setRoom(room);
             cluster.startAll("a", "b");
             String padding = "x".repeat(900);
@@ -360,7 +360,7 @@ class FullLinkTest {
         }
 
         @Test
-        void a_dead_member_is_removed_and_comes_back_over_links_with_little_room() {
+        void crashed_member_is_removed_and_rejoins_over_links_with_tiny_queues() {
             cluster.settings = cluster.settings.with("damping.ms", "50");
             cluster.setRoom(1);
             cluster.startAll("a", "b", "c");

@@ -20,7 +20,7 @@ class GracefulLeaveTest {
 
     /** Its last message may be lost with its links, and without it the other can't tell a leave from a partition. */
     @Test
-    void one_that_leaves_a_group_of_two_is_sure_that_the_other_goes_on() {
+    void remaining_member_continues_after_the_other_leaves_a_group_of_two() {
         for (String leaver : List.of("a", "b")) {
             for (int seed = 1; seed <= Seeds.scaled(10); seed++) {
                 Fault.Leave leave = new Fault.Leave(leaver);

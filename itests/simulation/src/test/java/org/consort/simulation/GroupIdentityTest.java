@@ -39,7 +39,7 @@ class GroupIdentityTest extends Scenarios {
      */
     @ParameterizedTest
     @CsvSource({"1, 2", "1, 3", "2, 3"})
-    void a_first_seed_that_restarts_joins_the_members_that_went_on(int seeds, int nodes) {
+    void restarted_first_seed_joins_the_surviving_members(int seeds, int nodes) {
         List<String> names = List.of("a", "b", "c").subList(0, nodes);
         cluster.seeds(names.subList(0, seeds).toArray(new String[0]));
         cluster.startAll(names.toArray(new String[0]));
@@ -75,7 +75,7 @@ class GroupIdentityTest extends Scenarios {
     }
 
     @Test
-    void a_first_seed_that_left_in_good_order_joins_the_members_that_went_on() {
+    void first_seed_that_left_gracefully_rejoins_the_remaining_members() {
         cluster.seeds("a");
         cluster.keepsFiles = true;
         cluster.startAll("a", "b");
@@ -88,7 +88,7 @@ class GroupIdentityTest extends Scenarios {
     }
 
     @Test
-    void a_first_seed_that_left_does_not_wait_for_a_free_port_of_its_own_machine() {
+    void first_seed_that_left_does_not_wait_for_a_former_member_whose_local_port_is_vacant() {
         cluster.seeds("a");
         cluster.keepsFiles = true;
         cluster.startAll("a", "b");
@@ -137,7 +137,7 @@ class GroupIdentityTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(ints = {20_000, 20_100, 20_200, 20_300})
-    void members_dial_a_seed_whose_links_have_outlived_it(int idleMillis) {
+    void members_reconnect_to_a_restarted_seed_although_their_old_links_still_appear_open(int idleMillis) {
         cluster.seeds("a");
         cluster.settings = cluster.settings.with("suspicion.timeout.ms", "10000");
         cluster.startAll("a", "b", "c");
@@ -167,7 +167,7 @@ class GroupIdentityTest extends Scenarios {
     /** A dial of c takes longer than the first seed listens. */
     @ParameterizedTest
     @ValueSource(longs = {5_000, 5_700, 6_400})
-    void a_node_that_is_not_a_member_finds_the_seed_before_it_bootstraps(long downMillis) {
+    void joining_node_reaches_the_restarted_seed_before_the_seed_bootstraps_a_new_group(long downMillis) {
         cluster.seeds("a");
         cluster.site.setDialTimeout(2_000);
         cluster.startAll("a");
@@ -188,7 +188,7 @@ class GroupIdentityTest extends Scenarios {
     }
 
     @Test
-    void two_groups_that_were_bootstrapped_separately_and_have_entries_both_remain_and_say_so() {
+    void separately_bootstrapped_groups_with_entries_both_keep_their_own_state() {
         cluster.seeds("a", "b");
         cluster.cutBoth("a", "b");
         cluster.settings = cluster.settings.with("bootstrap", "always");
@@ -254,7 +254,7 @@ class GroupIdentityTest extends Scenarios {
      * group.
      */
     @Test
-    void a_node_whose_directory_is_in_use_waits() {
+    void node_waits_while_its_data_directory_is_locked() {
         cluster.seeds("a");
         cluster.keepsFiles = true;
         cluster.startAll("a", "b");
@@ -312,7 +312,7 @@ class GroupIdentityTest extends Scenarios {
 
     /** Its machine fails at any moment before it is admitted, and does not return. Later, the only member restarts. */
     @Test
-    void a_joiner_that_was_not_admitted_is_not_waited_for() {
+    void restarted_member_does_not_wait_for_a_joiner_that_was_never_admitted() {
         boolean isAdmitted = false;
         // The full tier tries every moment.
         int stride = Math.max(1, 30 / Seeds.scaled(120));
@@ -361,7 +361,7 @@ class GroupIdentityTest extends Scenarios {
 
     /** What it had retained has died with its process, so nobody waits for it when the group has to begin again. */
     @Test
-    void a_node_that_crashes_while_it_joins_again_is_not_waited_for() {
+    void bootstrap_does_not_wait_for_a_node_that_crashed_while_rejoining() {
         cluster.keepsFiles = true;
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "one");
@@ -385,7 +385,7 @@ class GroupIdentityTest extends Scenarios {
 
     /** A typing error in its seeds had a node bootstrap a group of its own. */
     @Test
-    void corrected_seeds_lead_a_member_to_the_other_group() {
+    void after_its_seeds_are_corrected_a_node_joins_the_other_group_or_warns_if_it_has_entries() {
         for (boolean isEmpty : new boolean[] {true, false}) {
             replaceCluster();
             cluster.seeds("a");
@@ -433,7 +433,7 @@ class GroupIdentityTest extends Scenarios {
 
     /** All processes were killed, so the group is lost. It begins again when all are back and nobody has it. */
     @Test
-    void former_members_bootstrap_the_group_again_when_all_have_said_that_it_is_gone() {
+    void former_members_bootstrap_again_only_after_all_have_confirmed_that_the_state_is_lost() {
         cluster.keepsFiles = true;
         cluster.startAll("a", "b", "c");
         List.of("a", "b", "c").forEach(cluster::kill);
@@ -462,7 +462,7 @@ class GroupIdentityTest extends Scenarios {
     }
 
     @Test
-    void two_groups_with_entries_of_their_own_both_stay_and_say_so() {
+    void two_groups_that_both_have_entries_stay_separate_and_warn_about_each_other() {
         cluster.seeds("a", "b");
         cluster.cutBoth("a", "b");
         cluster.settings = cluster.settings.with("bootstrap", "always");
@@ -486,7 +486,7 @@ class GroupIdentityTest extends Scenarios {
     /** Each node has a list of its own, in any order, itself first or missing. All lists have one seed in common. */
     @Test
     @Tag("full")
-    void nodes_with_different_lists_of_seeds_become_one_group_or_say_what_to_correct() {
+    void nodes_with_different_seed_lists_form_one_group_or_report_how_to_fix_the_seeds() {
         int seeds = Seeds.scaled(200, 20);
         int together = 0;
         for (long seed = 1; seed <= seeds; seed++) {
@@ -506,7 +506,7 @@ class GroupIdentityTest extends Scenarios {
 
     /** If all that have left it out end, the joiner has to know that this member may still have the group's state. */
     @Test
-    void a_joiner_learns_whom_the_group_has_left_out() {
+    void joiner_learns_which_members_the_group_has_excluded() {
         cluster.startAll("a", "b", "c");
         List.of("a", "b", "d").forEach(other -> cluster.cutBoth("c", other));
         cluster.awaitTogether("a", "b");
@@ -520,7 +520,7 @@ class GroupIdentityTest extends Scenarios {
     /** The node whose name comes first would bootstrap the group, but can't. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_node_that_cannot_bootstrap_the_group_leaves_it_to_another_one(boolean never) {
+    void another_node_bootstraps_the_group_if_the_preferred_node_cannot(boolean never) {
         cluster.seeds();
         GroupSettings plain = cluster.settings;
         cluster.cutBoth("a", "x");

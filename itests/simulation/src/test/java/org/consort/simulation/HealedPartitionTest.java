@@ -28,7 +28,7 @@ class HealedPartitionTest {
 
     /** As when a switch restarts. */
     @Test
-    void after_all_links_were_cut() {
+    void survivors_continue_if_a_machine_fails_after_all_links_were_cut() {
         for (long seed = 1; seed <= Seeds.scaled(250); seed++) {
             List<Schedule.Timed> cuts = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
@@ -40,7 +40,7 @@ class HealedPartitionTest {
 
     /** Only some members notice the outage. The first link that returns is one to a machine that fails soon after. */
     @Test
-    void after_an_outage_that_lasts_as_long_as_a_member_may_be_silent() {
+    void survivors_continue_if_a_machine_fails_after_an_outage_as_long_as_the_suspicion_timeout() {
         for (long seed = 1; seed <= Seeds.scaled(250); seed++) {
             Random random = new Random(seed);
             String lost = lost(seed, 3);
@@ -62,7 +62,7 @@ class HealedPartitionTest {
 
     /** Two members never hear each other again: one of them fails. */
     @Test
-    void while_links_come_back_one_after_the_other() {
+    void survivors_continue_if_a_machine_fails_while_links_are_restored_one_by_one() {
         List<String> names = List.of("a", "b", "c");
         for (long seed = 1; seed <= Seeds.scaled(250); seed++) {
             Random random = new Random(seed);
@@ -87,7 +87,7 @@ class HealedPartitionTest {
      * exclude one more. That happened in 22 of 400 runs, and in 33 of 50 if the coordinator did not wait.
      */
     @Test
-    void members_in_a_chain_wait_for_links() {
+    void members_connected_only_in_a_chain_rarely_shrink_the_view_below_three() {
         int small = 0;
         for (long seed = 1; seed <= Seeds.scaled(50); seed++) {
             List<Schedule.Timed> cuts = new ArrayList<>();
@@ -120,7 +120,7 @@ class HealedPartitionTest {
     }
 
     @Test
-    void after_an_even_split() {
+    void survivors_continue_if_a_machine_fails_after_an_even_split() {
         for (long seed = 1; seed <= Seeds.scaled(150); seed++) {
             pass(seed, 4, List.of(Schedule.at(1_000, new Fault.Split(Set.of("a", "c"), CUT_MILLIS))));
         }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class HostileFramesTest extends Scenarios {
 
     @Test
-    void random_frames_are_counted_and_survived() {
+    void member_counts_random_frames_as_bad_and_keeps_working() {
         cluster.seeds("a", "b");
         cluster.startAll("a", "b");
         Random random = new Random(5);

@@ -29,13 +29,13 @@ class IdleGroupTest extends Scenarios {
     }
 
     @Test
-    void a_link_carries_few_frames_also_when_a_member_hangs() {
+    void each_link_carries_few_frames_even_while_a_member_hangs() {
         assertFewFramesOnEachLink(3);
     }
 
     @Test
     @Tag("full")
-    void a_link_of_a_large_group_carries_no_more_frames() {
+    void frame_rate_per_link_does_not_grow_in_a_large_group() {
         assertFewFramesOnEachLink(24);
     }
 
@@ -88,7 +88,7 @@ class IdleGroupTest extends Scenarios {
     /** A lease lasts for 1.5 s. */
     @ParameterizedTest
     @ValueSource(ints = {0, 90, 180, 270, 360})
-    void a_silent_member_is_excluded_neither_much_sooner_nor_much_later(int phaseMillis) {
+    void silent_member_is_excluded_close_to_the_suspicion_timeout(int phaseMillis) {
         start(3);
         cluster.run(60_000 + phaseMillis);
         assertEquals(0, cluster.group("n0").statistics().number("pauses.own"));
@@ -101,7 +101,7 @@ class IdleGroupTest extends Scenarios {
     }
 
     @Test
-    void an_entry_restores_the_usual_tick_at_every_member() {
+    void new_entry_restores_the_normal_tick_rate_at_every_member() {
         start(3);
 
         cluster.submit("n1", "wake up");
@@ -110,7 +110,7 @@ class IdleGroupTest extends Scenarios {
     }
 
     @Test
-    void a_missing_heartbeat_restores_the_usual_tick() {
+    void missing_heartbeat_restores_the_normal_tick_rate() {
         start(3);
         cluster.pause("n2");
         cluster.run(900);
@@ -120,7 +120,7 @@ class IdleGroupTest extends Scenarios {
 
     /** A new process at the first seed listens for members only briefly before it bootstraps a group. */
     @Test
-    void members_keep_the_usual_tick_while_the_first_seed_is_missing() {
+    void members_keep_the_normal_tick_rate_while_the_first_seed_is_missing() {
         start(3);
         cluster.await("the departure", cluster.group("n0").leave()::isDone);
         cluster.node("n0").close();

@@ -58,7 +58,7 @@ class IncrementalRejoinTest {
 
     @ParameterizedTest
     @CsvSource({"ring, ''", "quorum, memory"})
-    void after_a_partition_and_after_a_pause(String protocol, String storage) {
+    void node_rejoins_incrementally_after_a_partition_and_after_a_pause(String protocol, String storage) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Schedule schedule = schedule(seed, storage)
                     .faults(
@@ -76,7 +76,7 @@ class IncrementalRejoinTest {
      * indexes.
      */
     @Test
-    void not_if_the_node_has_entries_that_the_group_lacks() {
+    void node_needs_a_full_transfer_if_it_has_entries_that_the_group_lacks() {
         long full = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             Schedule schedule = Schedule.quiet(seed, 3)
@@ -138,7 +138,7 @@ class IncrementalRejoinTest {
         }
 
         @Test
-        void a_member_that_is_cut_off_every_ten_seconds_is_back_within_a_second_each_time() {
+        void member_partitioned_every_ten_seconds_rejoins_within_a_second_each_time() {
             start(true);
             for (int i = 1; i <= 8; i++) {
                 isolate("c");
@@ -178,7 +178,7 @@ class IncrementalRejoinTest {
         }
 
         @Test
-        void a_member_that_joined_later_refers_the_node_to_an_older_one() {
+        void member_that_joined_later_redirects_the_rejoining_node_to_an_older_member() {
             cluster.settings = cluster.settings.seeds("sim-d", "sim-a", "sim-b");
             cluster.settings = cluster.settings.with("bootstrap", "always");
             cluster.startAll("a");
@@ -197,7 +197,7 @@ class IncrementalRejoinTest {
         }
 
         @Test
-        void a_node_whose_sponsor_dies_continues_with_another_from_where_it_was() {
+        void node_resumes_the_incremental_transfer_from_another_member_if_its_sponsor_dies() {
             start(true);
             catchUpWithoutAdmission();
 
@@ -260,7 +260,7 @@ class IncrementalRejoinTest {
         }
 
         @Test
-        void members_keep_the_entries_for_a_while_after_the_node_has_reported_its_end() {
+        void members_keep_the_missed_entries_for_a_while_after_the_nodes_crash_report() {
             start(true);
             View last = cluster.group("c").view();
             CrashReport end =
@@ -281,7 +281,7 @@ class IncrementalRejoinTest {
         }
 
         @Test
-        void a_listener_gets_no_message_twice_if_the_sponsor_of_a_whole_state_dies() {
+        void listener_gets_no_duplicate_message_if_the_sponsor_of_a_full_transfer_dies() {
             cluster.settings = cluster.settings.with("recent.log.limit.bytes", "0");
             cluster.startAll("a");
             cluster.settings = cluster.settings.with("recent.log.limit.bytes", "1000000");
@@ -306,7 +306,7 @@ class IncrementalRejoinTest {
         }
 
         @Test
-        void a_node_applies_the_missed_entries_no_faster_than_its_listeners_take_them() {
+        void rejoining_node_applies_missed_entries_no_faster_than_its_listeners_consume_them() {
             cluster.settings = cluster.settings.with("callback.limit.bytes", "65536");
             start(true);
             List<Receipt> heard = listen("c");

@@ -29,7 +29,7 @@ import org.slf4j.helpers.NOP_FallbackServiceProvider;
 class JoinTest extends Scenarios {
 
     @Test
-    void a_node_reports_a_policy_that_the_group_does_not_have() {
+    void node_warns_if_its_configured_policy_differs_from_the_groups_policy() {
         cluster.seeds("a");
         GroupSettings plain = cluster.settings;
         GroupSettings fixed = plain.with("policy", "static");
@@ -55,7 +55,7 @@ class JoinTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(strings = {"a b c", "a; b; c", "a, a, b"})
-    void static_members_are_different_names(String names) {
+    void static_members_setting_must_be_a_comma_separated_list_of_distinct_names(String names) {
         cluster.seeds("a");
         cluster.settings = cluster.settings.with("policy", "static").with("static.members", names);
 
@@ -67,7 +67,7 @@ class JoinTest extends Scenarios {
 
     /** Without a log, nobody would learn what is wrong. */
     @Test
-    void a_node_without_a_log_prints_why_it_waits() {
+    void node_without_logging_prints_why_it_is_waiting_to_join() {
         cluster.seeds("a");
         Group b = cluster.start("b");
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -115,7 +115,7 @@ class JoinTest extends Scenarios {
 
     /** The joiner never has the newest entry, and it needs 300 ms to confirm one. */
     @Test
-    void a_distant_node_joins_while_the_group_writes() {
+    void node_with_high_latency_joins_while_the_group_writes() {
         cluster.seeds("a");
         cluster.setLatency(150);
         cluster.startAll("a");
@@ -130,7 +130,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void a_node_that_is_not_the_first_seed_waits_and_says_why() {
+    void node_that_is_not_the_first_seed_waits_and_reports_why() {
         cluster.seeds("a", "b");
         Group b = cluster.start("b");
         cluster.run(5_000);
@@ -142,7 +142,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void a_silent_seed_keeps_the_first_seed_from_bootstrapping_unless_it_is_told_to() {
+    void unreachable_seed_prevents_the_first_seed_from_bootstrapping() {
         cluster.seeds("a", "b");
         cluster.start("b");
         cluster.cutBoth("a", "b");
@@ -193,7 +193,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void a_joiner_without_the_memory_for_the_state_leaves_and_says_so() {
+    void joiner_without_enough_memory_for_the_state_leaves_and_reports_why() {
         cluster.seeds("a", "b");
         cluster.startAll("a");
         cluster.history("a").add("too much");
@@ -207,7 +207,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_can_not_write_its_state_says_so_and_so_does_the_joiner() {
+    void sponsor_and_joiner_both_report_a_snapshot_that_cannot_be_written() {
         cluster.seeds("a", "b");
         cluster.startAll("a");
         cluster.history("a").isUnreadable = true;
@@ -223,7 +223,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void a_join_goes_on_with_another_member_when_the_sponsor_dies() {
+    void join_continues_with_another_member_when_the_sponsor_dies() {
         cluster.startAll("a", "b");
         String padding = "x".repeat(900);
         for (int i = 0; i < 3_000; i++) {
@@ -240,7 +240,7 @@ class JoinTest extends Scenarios {
 
     @Test
     @Timeout(120)
-    void a_joiner_whose_sponsor_dies_during_the_restore_asks_another_when_the_restore_has_ended() {
+    void joiner_whose_sponsor_dies_during_the_restore_asks_another_member_once_the_restore_has_ended() {
         cluster.seeds("a", "b");
         Group c = startStreaming("c");
         String sponsor = c.stateDetail().contains("from " + cluster.group("a").self()) ? "a" : "b";
@@ -258,7 +258,7 @@ class JoinTest extends Scenarios {
 
     @Test
     @Timeout(120)
-    void a_joiner_that_restores_slowly_gets_one_window_and_delays_no_other_joiner() {
+    void slow_joiner_is_sent_only_one_transfer_window_and_delays_no_other_joiner() {
         cluster.seeds("a", "b");
         Group c = startStreaming("c");
         cluster.start("d");
@@ -314,7 +314,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void a_join_begins_again_when_the_sponsor_gave_it_up_and_lives() {
+    void join_restarts_after_a_live_sponsor_has_abandoned_it() {
         cluster.startAll("a", "b");
         cluster.cut("c", "b");
         cluster.start("c");
@@ -341,7 +341,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_comes_and_goes_waits_longer_each_time() {
+    void flapping_member_waits_longer_before_each_rejoin() {
         cluster.seeds("a", "b");
         useLastSurvivorPolicy();
         cluster.startAll("a", "b");
@@ -363,7 +363,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void a_message_larger_than_a_block_arrives_whole_and_a_joiner_gets_an_unfinished_one() {
+    void message_larger_than_a_block_is_delivered_whole_even_to_a_node_that_joins_meanwhile() {
         cluster.settings = cluster.settings.with(protocol + ".window.bytes", "4096");
         cluster.startAll("a", "b");
         byte[] large = new byte[5_000_000];
@@ -383,7 +383,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void votes_of_all_members_come_into_the_log() {
+    void every_member_receives_the_vote_answers_of_all_members() {
         cluster.startAll("a", "b", "c");
         CompletableFuture<Outcome<ByteBuffer>> opened = cluster.history("b").add("vote");
         cluster.await("the vote", opened::isDone);
@@ -400,7 +400,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void an_unknown_setting_is_refused_with_the_nearest_known_one() {
+    void unknown_setting_is_rejected_with_the_closest_match() {
         cluster.seeds();
         cluster.settings = cluster.settings.with("heartbeet.ms", "100");
         IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> cluster.start("a"));
@@ -408,7 +408,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void a_protocol_that_would_not_run_is_refused_before_the_group_needs_it() {
+    void unknown_protocol_or_protocol_setting_is_rejected_before_the_node_joins() {
         cluster.seeds();
         cluster.start("a");
         GroupSettings right = cluster.settings;
@@ -423,14 +423,14 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void a_node_takes_part_in_a_group_once() {
+    void node_cannot_join_the_same_group_twice() {
         cluster.seeds();
         cluster.startAll("a");
         assertThrows(IllegalStateException.class, () -> cluster.node("a").join(cluster.settings));
     }
 
     @Test
-    void a_joiner_reports_a_transfer_without_progress_and_then_asks_another_member() {
+    void joiner_reports_a_stalled_transfer_and_then_asks_another_member() {
         cluster.seeds("a", "b");
         cluster.startAll("a", "b");
         cluster.submit("a", "before");

@@ -95,20 +95,20 @@ class JoinThrottleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ring", "quorum"})
-    void it_is_admitted_while_the_load_lasts(String protocol) {
+    void slow_joiner_is_admitted_while_the_load_continues(String protocol) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             assertTrue(isAdmittedUnderLoad(protocol, schedule(seed), LOWEST), "seed " + seed);
         }
     }
 
     @Test
-    void it_is_not_if_the_group_may_not_be_slowed_down() {
+    void slow_joiner_is_not_admitted_under_load_if_throttling_is_disabled() {
         assertFalse(isAdmittedUnderLoad("ring", schedule(1), "1000000000"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ring", "quorum"})
-    void nothing_is_lost_if_a_node_fails_while_writes_are_limited(String protocol) {
+    void nothing_is_lost_if_a_node_fails_while_writes_are_throttled(String protocol) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             String who = RandomSchedules.name((int) ((seed - 1) % 4));
             Fault fault = seed % 3 == 0 ? new Fault.Pause(who, 700) : new Fault.Crash(who, seed % 3 == 2, -1);

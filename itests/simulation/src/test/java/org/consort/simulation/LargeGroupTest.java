@@ -64,7 +64,7 @@ class LargeGroupTest {
 
     @ParameterizedTest
     @MethodSource("silentMembers")
-    void silent_members_delay_the_others_for_400_ms_at_most_and_return(
+    void silent_members_delay_delivery_by_at_most_400_ms_and_cause_no_view_change(
             String type, int size, Failure failure, List<Integer> ranks) {
         ProtocolSim sim = started(type, size);
         List<String> victims = ranks.stream().map(RandomSchedules::name).toList();
@@ -81,7 +81,8 @@ class LargeGroupTest {
 
     @ParameterizedTest
     @CsvSource({"ring, 16", "ring, 64", "quorum, 16", "quorum, 64"})
-    void the_frames_of_a_view_change_grow_linearly_even_if_all_members_are_slow(String type, int size) {
+    void frame_count_of_a_view_change_grows_linearly_with_group_size_even_if_all_members_are_slow(
+            String type, int size) {
         ProtocolSim sim = started(type, size);
         long before = frames(sim) - sim.sends().get("a");
         names(size).forEach(name -> sim.inject(new Fault.Slow(name, 8_000, 100_000)));
@@ -120,7 +121,7 @@ class LargeGroupTest {
     }
 
     @Test
-    void a_leader_keeps_asking_a_follower_that_has_not_confirmed_an_entry() {
+    void leader_keeps_probing_a_follower_that_has_not_confirmed_an_entry() {
         ProtocolSim sim = started("quorum", 3);
         sim.inject(new Fault.Pause("c", 10_000));
         assertDelivers(sim, List.of("a", "b"), 400);
@@ -132,7 +133,7 @@ class LargeGroupTest {
     }
 
     @Test
-    void a_quiescent_leader_that_has_stepped_down_wakes_the_others() {
+    void quiescent_leader_that_steps_down_triggers_an_election() {
         ProtocolSim sim = started("quorum", 5);
         run(sim, 1_000, () -> false);
         sim.inject(new Fault.Pause("b", 10_000));

@@ -26,7 +26,7 @@ class LastMemberTest {
     /** The machines lose power at once. */
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
-    void the_last_member_continues_when_the_others_are_back(int members) {
+    void last_member_continues_after_the_other_machines_have_restarted(int members) {
         for (long seed = 1; seed <= Seeds.scaled(20); seed++) {
             Map<String, Long> delivered = run(seed, members, new Fault.Crash("", false, RESTART_MILLIS), 0);
 

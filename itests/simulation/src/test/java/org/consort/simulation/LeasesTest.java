@@ -28,7 +28,7 @@ class LeasesTest {
     private static final int RENEW_LEASE = 16;
 
     @Test
-    void a_lease_expires_whole_and_never_early() {
+    void lease_expires_atomically_for_all_its_rows_and_never_early() {
         Seeds.fixedAndFresh("leases", 8, 2).forEach(seed -> {
             LeasesWorkload workload = new LeasesWorkload();
             ClusterSim.runOnce(
@@ -43,7 +43,7 @@ class LeasesTest {
 
     @ParameterizedTest
     @CsvSource({RENEW_LEASE + ", NoEarlyExpiry", TICK + ", Expiry"})
-    void an_entry_that_is_acknowledged_but_not_applied_is_caught(int kind, String property) {
+    void checker_detects_a_lease_entry_that_is_acknowledged_but_not_applied(int kind, String property) {
         LeasesWorkload workload = new LeasesWorkload();
 
         ClusterSim.runOnce(

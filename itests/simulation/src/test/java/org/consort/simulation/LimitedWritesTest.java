@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class LimitedWritesTest extends Scenarios {
 
     @Test
-    void a_member_names_the_sponsor_until_the_request_expires() {
+    void throttled_member_names_the_sponsor_in_its_status_until_the_throttle_expires() {
         cluster.seeds("a");
         cluster.startAll("a", "b");
         Group b = cluster.group("b");

@@ -18,7 +18,7 @@ class LitmusTest {
 
     @Test
     @Tag("full")
-    void what_a_mode_permits_is_seen_and_what_it_forbids_never_is() {
+    void permitted_anomalies_are_observed_and_forbidden_anomalies_never_are() {
         Map<String, Integer> rounds = LitmusModel.counts();
         Map<String, Integer> seen = LitmusModel.counts();
         for (long seed = 1; seed <= SEEDS; seed++) {
@@ -39,7 +39,7 @@ class LitmusTest {
 
     @Test
     @Tag("full")
-    void a_memory_that_is_wrong_shows_what_is_forbidden() {
+    void each_planted_memory_bug_produces_a_forbidden_anomaly() {
         for (MemoryFlaw flaw :
                 List.of(MemoryFlaw.READS_WHAT_IT_HAS, MemoryFlaw.SWAPS_ENTRIES, MemoryFlaw.TEARS_ENTRIES)) {
             Map<String, Integer> seen = LitmusModel.counts();

@@ -16,7 +16,7 @@ class MassJoinTest extends Scenarios {
     /** A node asks one seed after the other, which here takes longer than it waits for a silent one. */
     @Test
     @Tag("full")
-    void many_distant_seeds_form_a_group() {
+    void many_seeds_with_high_latency_form_one_group() {
         String[] names = names(24);
         cluster.seeds(names);
         cluster.setLatency(50);
@@ -31,7 +31,7 @@ class MassJoinTest extends Scenarios {
     }
 
     @Test
-    void seeds_that_never_answer_do_not_hide_those_behind_them() {
+    void unresponsive_seeds_do_not_keep_a_joiner_from_reaching_later_seeds() {
         cluster.seeds("n0");
         cluster.startAll("n0");
         cluster.settings = cluster.settings.seeds("sim-nobody");

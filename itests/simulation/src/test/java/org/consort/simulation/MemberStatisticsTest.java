@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class MemberStatisticsTest extends Scenarios {
 
     @Test
-    void any_member_tells_how_the_others_fare() {
+    void member_reports_link_state_suspicion_and_lag_of_the_other_members() {
         cluster.startAll("a", "b", "c");
         cluster.await("round trips", () -> cluster.group("a").statistics().has("member.c.round.trip.us"));
 
@@ -35,7 +35,7 @@ class MemberStatisticsTest extends Scenarios {
     }
 
     @Test
-    void who_lacks_entries_is_behind() {
+    void member_that_lacks_entries_is_reported_as_behind() {
         cluster.startAll("a", "b", "c");
         cluster.cut("a", "c");
         cluster.cut("b", "c");
@@ -48,7 +48,7 @@ class MemberStatisticsTest extends Scenarios {
     }
 
     @Test
-    void why_a_member_has_left_is_known_when_the_view_without_it_is_told() {
+    void reason_for_a_members_departure_is_available_when_the_new_view_is_delivered() {
         cluster.startAll("a", "b", "c");
         cluster.run(100);
         List<String> reasons = new ArrayList<>();
@@ -72,7 +72,7 @@ class MemberStatisticsTest extends Scenarios {
     }
 
     @Test
-    void listeners_hear_of_suspicions_with_the_reason() {
+    void listeners_are_notified_of_suspicions_with_the_reason() {
         cluster.startAll("a", "b", "c");
         List<String> heard = new ArrayList<>();
         cluster.group("a").listen(new GroupListener() {
@@ -90,7 +90,7 @@ class MemberStatisticsTest extends Scenarios {
     }
 
     @Test
-    void who_wants_no_messages_gets_none() {
+    void listener_that_opts_out_of_messages_receives_none() {
         cluster.startAll("a");
         List<Message> heard = new ArrayList<>();
         cluster.group("a").listen(new GroupListener() {

@@ -29,7 +29,7 @@ class MemoryBudgetTest extends Scenarios {
     }
 
     @Test
-    void a_message_is_refused_unless_the_smallest_member_can_hold_one_from_every_sender() {
+    void message_size_is_limited_so_that_the_smallest_member_can_hold_one_message_per_sender() {
         cluster.startAll("a", "b", "c");
         cluster.heapBytes = HEAP;
         cluster.start("small");
@@ -47,7 +47,7 @@ class MemoryBudgetTest extends Scenarios {
     }
 
     @Test
-    void another_group_of_one_member_takes_its_part_until_it_is_left() {
+    void second_group_on_a_node_reduces_the_memory_budget_until_the_node_leaves_it() {
         cluster.heapBytes = HEAP;
         cluster.transports = List.of("sim", "spare");
         cluster.startAll("a", "b");
@@ -61,7 +61,7 @@ class MemoryBudgetTest extends Scenarios {
     }
 
     @Test
-    void writes_slow_down_while_a_snapshot_keeps_more_than_is_free() {
+    void writes_are_throttled_while_a_snapshot_holds_more_memory_than_is_free() {
         cluster.heapBytes = HEAP;
         cluster.startAll("a", "b");
         MemoryBudget budget = cluster.history("b").context.memory();
@@ -77,7 +77,7 @@ class MemoryBudgetTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(ints = {90, 200})
-    void a_joiner_is_refused_while_the_state_would_fill_or_nearly_fill_its_share(int stateMib) {
+    void joiner_is_refused_while_the_state_would_fill_or_nearly_fill_its_memory_budget(int stateMib) {
         cluster.startAll("a");
         holds("a", stateMib);
         cluster.heapBytes = HEAP;
@@ -91,7 +91,7 @@ class MemoryBudgetTest extends Scenarios {
     }
 
     @Test
-    void a_joiner_is_refused_if_the_state_outgrows_it_during_the_transfer() {
+    void joiner_is_refused_if_the_state_outgrows_its_memory_budget_during_the_transfer() {
         cluster.startAll("a");
         cluster.jvm("a").hold("transfer");
         cluster.heapBytes = HEAP;
@@ -106,7 +106,7 @@ class MemoryBudgetTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(longs = {HEAP, HEAP / 30 * 29})
-    void a_node_of_the_same_size_joins_a_full_store_even_with_another_collector(long heapBytes) {
+    void node_with_the_same_heap_size_joins_a_full_store_even_with_another_garbage_collector(long heapBytes) {
         cluster.heapBytes = HEAP;
         cluster.startAll("a");
         holds("a", 100);
@@ -118,7 +118,7 @@ class MemoryBudgetTest extends Scenarios {
     }
 
     @Test
-    void a_nearly_full_store_names_the_node_that_limits_it() {
+    void nearly_full_store_reports_which_nodes_heap_is_the_limit() {
         cluster.startAll("a", "b");
         cluster.heapBytes = HEAP;
         cluster.start("small");
@@ -162,7 +162,7 @@ class MemoryBudgetTest extends Scenarios {
     }
 
     @Test
-    void a_backup_whose_reader_stops_fails_only_if_writes_need_its_memory() {
+    void stalled_backup_fails_only_if_writes_need_the_memory_that_it_holds() {
         cluster.startAll("a");
         for (boolean isFull : List.of(false, true)) {
             HostInternals.context(cluster.group("a")).memory().model(0, false).reportSnapshot(isFull ? 1L << 40 : 0);

@@ -56,7 +56,7 @@ class MemoryTest {
         "FORGETS_WATCHES, WatchCompleteness"
     })
     @Tag("full")
-    void a_memory_that_is_wrong_is_caught(MemoryFlaw flaw, String property) {
+    void checkers_detect_each_planted_memory_bug(MemoryFlaw flaw, String property) {
         for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             MemoryWorkload memory = new MemoryWorkload(seed, flaw);
             run(memory, seed, true);

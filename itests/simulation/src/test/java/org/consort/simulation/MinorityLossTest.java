@@ -15,17 +15,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MinorityLossTest {
 
     @FixedSeeds(200)
-    void a_group_on_the_ring_continues(Seeds.Chunk seeds) {
+    void ring_group_continues_after_losing_a_minority(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.MINORITY_LOSS::pass);
     }
 
     @FixedSeeds(200)
-    void a_group_on_the_quorum_protocol_continues(Seeds.Chunk seeds) {
+    void quorum_group_continues_after_losing_a_minority(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.MINORITY_LOSS::pass);
     }
 
     @FixedSeeds(200)
-    void a_group_with_logs_on_disk_continues(Seeds.Chunk seeds) {
+    void durable_group_continues_after_losing_a_minority(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.DURABLE_MINORITY_LOSS::pass);
     }
 
@@ -38,20 +38,20 @@ class MinorityLossTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {5_000_317, 7_000_095, 8_000_153, 8_000_801, 1_755_800_963_312_538L, 1_755_800_963_312_633L})
-    void seeds_that_failed_once_pass(long seed) {
+    void seeds_that_failed_in_the_past_pass(long seed) {
         QuorumRuns.MINORITY_LOSS.pass(seed);
     }
 
     /** A coordinator that did not hear enough others dropped its own report, and waited for it forever. */
     @ParameterizedTest
     @ValueSource(longs = 1_755_793_305_856_626L)
-    void seeds_that_failed_once_on_the_ring_pass(long seed) {
+    void seeds_that_failed_in_the_past_on_the_ring_pass(long seed) {
         RingRuns.MINORITY_LOSS.pass(seed);
     }
 
     @Test
     @Tag("full")
-    void a_group_continues_with_fresh_seeds() {
+    void group_continues_after_losing_a_minority_with_fresh_seeds() {
         int count = 40;
         Seeds.fresh("ring MINORITY_LOSS", count).forEach(RingRuns.MINORITY_LOSS::pass);
         Seeds.fresh("quorum MINORITY_LOSS", count).forEach(QuorumRuns.MINORITY_LOSS::pass);
@@ -60,7 +60,7 @@ class MinorityLossTest {
 
     /** A former kind of file had filled the disk, so the node returned without its last view. */
     @Test
-    void a_seed_that_failed_once_in_an_adverse_environment_passes() {
+    void seed_that_failed_in_the_past_in_an_adverse_environment_passes() {
         RingRuns.ADVERSE.pass(1_841_327_042_436_887L);
     }
 

@@ -89,7 +89,7 @@ class MissingVotersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void a_learner_with_a_name_of_its_own_is_ready(long seed) {
+    void learner_that_does_not_replace_a_voter_is_ready(long seed) {
         new DurableScenario(seed, 3)
                 .then(new Fault.SnapshotsSlow("d", 1_500, FOREVER), 1)
                 .start("d")
@@ -99,7 +99,7 @@ class MissingVotersTest {
 
     /** The scenario also compacts its logs all the time. */
     @Test
-    void a_stack_change_on_healthy_disks_makes_no_voter_missing() {
+    void stack_change_with_healthy_disks_reports_no_missing_voter() {
         List<String> warnings = new ArrayList<>();
         GroupListener listener = new GroupListener() {
             @Override

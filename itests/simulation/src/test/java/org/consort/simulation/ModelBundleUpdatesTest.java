@@ -41,7 +41,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void nothing_is_lost_or_doubled_under_load_and_what_is_submitted_meanwhile_is_answered_busy() {
+    void model_update_under_load_loses_or_duplicates_nothing_and_rejects_local_submissions_as_busy() {
         cluster.startAll("a", "b", "c");
         List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
         List<HistoryModel> versions = new ArrayList<>();
@@ -78,7 +78,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void an_entry_that_must_be_ordered_outlives_the_version_that_submits_it() {
+    void entry_from_submit_until_ordered_survives_the_update_of_the_model_that_submitted_it() {
         cluster.startAll("a", "b", "c");
         HistoryModel old = cluster.history("b");
         assertTrue(take("b"));
@@ -91,7 +91,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void votes_and_views_that_come_meanwhile_are_the_new_versions() {
+    void votes_and_views_during_a_model_update_are_delivered_to_the_new_version() {
         cluster.startAll("a", "b", "c");
         assertTrue(take("b"));
         CompletableFuture<Outcome<ByteBuffer>> vote = cluster.history("a").add("vote");
@@ -119,7 +119,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void who_wants_to_join_by_a_member_whose_model_is_away_waits() {
+    void joiner_waits_while_its_sponsors_model_is_being_replaced() {
         cluster.start("a");
         cluster.awaitTogether("a");
         assertTrue(take("a"));
@@ -132,7 +132,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void a_model_that_stays_away_makes_its_node_leave_and_rejoin_when_it_is_back() {
+    void node_leaves_if_its_model_is_missing_for_too_long_and_rejoins_when_it_is_installed() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
         cluster.startAll("a", "b", "c");
         MemberId before = cluster.group("b").self();
@@ -151,7 +151,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void the_only_member_keeps_the_groups_state_however_long_the_model_is_away() {
+    void sole_member_keeps_the_groups_state_however_long_the_model_is_missing() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
         cluster.start("a");
         cluster.awaitTogether("a");
@@ -184,7 +184,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void the_state_survives_if_the_model_stays_away_while_no_member_can_leave() {
+    void state_survives_if_the_model_stays_missing_while_no_member_can_leave() {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "kept");
         cluster.groups.keySet().forEach(name -> assertTrue(take(name)));
@@ -195,7 +195,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void the_state_survives_an_update_while_submissions_are_not_ordered() {
+    void state_survives_a_model_update_while_pending_submissions_cannot_be_ordered() {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "kept");
         isolateAll();
@@ -207,7 +207,7 @@ class ModelBundleUpdatesTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(strings = {"machine", "restore", "viewChanged"})
-    void a_version_that_fails_before_it_serves_can_be_rolled_back(String method) {
+    void model_version_that_fails_before_it_serves_can_be_rolled_back(String method) {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "kept");
         HistoryModel.Factory faulty = new HistoryModel.Factory();
@@ -227,7 +227,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void with_a_limit_of_0_bundles_are_not_replaced_in_place() {
+    void bundles_are_not_replaced_in_place_if_the_replace_limit_is_0() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "0");
         cluster.start("a");
         cluster.awaitTogether("a");

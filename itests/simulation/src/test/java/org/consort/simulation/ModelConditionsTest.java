@@ -59,7 +59,7 @@ class ModelConditionsTest extends Scenarios {
     }
 
     @Test
-    void a_model_cannot_raise_the_kinds_of_the_host() {
+    void model_cannot_raise_condition_kinds_that_are_reserved_for_the_host() {
         cluster.startAll("a");
 
         assertThrows(
@@ -68,7 +68,7 @@ class ModelConditionsTest extends Scenarios {
     }
 
     @Test
-    void the_status_has_the_first_conditions_of_a_kind_and_counts_the_others() {
+    void status_lists_the_first_conditions_of_each_kind_and_summarizes_the_rest() {
         cluster.startAll("a");
         for (int i = 0; i < 10; i++) {
             context("a").raise("part " + i, new Condition(Kind.MODEL_STARTING, "loading " + i));
@@ -87,7 +87,7 @@ class ModelConditionsTest extends Scenarios {
     }
 
     @Test
-    void a_node_whose_next_state_machine_raises_a_condition_in_its_first_view_is_never_ready() {
+    void rejoining_node_is_never_ready_if_its_new_state_machine_raises_a_condition_in_its_first_view() {
         cluster.startAll("a", "b");
         StateMachineContext old = context("b");
         old.raise("old", FAILED);
@@ -141,7 +141,7 @@ class ModelConditionsTest extends Scenarios {
     }
 
     @Test
-    void a_flood_of_failures_is_logged_in_part_and_counted() {
+    void flood_of_failures_is_rate_limited_in_the_log_and_omitted_failures_are_counted() {
         cluster.startAll("a");
 
         String log = CapturedLog.of(() -> {

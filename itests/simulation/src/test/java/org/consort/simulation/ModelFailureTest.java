@@ -35,7 +35,7 @@ class ModelFailureTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(strings = {"viewChanged", "tallied", "alarm"})
-    void a_model_that_fails_to_decode_ends_its_member_with_that_reason(String method) {
+    void decoding_error_in_a_model_stops_its_member_and_is_reported_as_the_reason(String method) {
         cluster.startAll("a", "b", "c");
         cluster.history("b").misreadsIn = method;
 
@@ -69,7 +69,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_group_in_memory_can_be_restored_after_a_model_has_thrown_everywhere() throws IOException {
+    void in_memory_group_can_be_restored_from_a_rescue_file_after_a_model_threw_at_all_members() throws IOException {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");
         cluster.history("a").add("boom");
@@ -82,7 +82,8 @@ class ModelFailureTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_model_whose_state_is_broken_does_not_cost_the_others_theirs(boolean failsAtOnce) throws IOException {
+    void model_with_a_broken_state_does_not_prevent_the_rescue_of_the_other_models(boolean failsAtOnce)
+            throws IOException {
         cluster.extraModels = List.of(AddedModelTest.LATE);
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");
@@ -97,7 +98,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_model_that_hangs_does_not_cost_the_others_their_state() throws IOException {
+    void hanging_model_does_not_prevent_the_rescue_of_the_other_models() throws IOException {
         cluster.extraModels = List.of(AddedModelTest.LATE);
         cluster.startAll("a");
         cluster.submit("a", "before");
@@ -120,7 +121,8 @@ class ModelFailureTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_model_that_the_disk_cuts_short_is_left_out_of_a_partial_file(boolean otherHangs) throws IOException {
+    void model_state_truncated_by_a_disk_failure_is_omitted_from_the_partial_rescue_file(boolean otherHangs)
+            throws IOException {
         cluster.heapBytes = 32 << 20;
         cluster.extraModels = List.of(AddedModelTest.LATE);
         cluster.startAll("a");
@@ -183,7 +185,8 @@ class ModelFailureTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_refresh_hands_over_what_a_failed_member_could_not_save(boolean modelHangs) throws IOException {
+    void bundle_refresh_hands_over_the_state_that_a_failed_member_could_not_save(boolean modelHangs)
+            throws IOException {
         cluster.extraModels = List.of(AddedModelTest.LATE);
         cluster.startAll("a");
         cluster.submit("a", "before");
@@ -266,7 +269,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_closing_node_ends_the_rescue_that_a_failed_member_could_not_finish() throws IOException {
+    void closing_the_node_abandons_the_rescue_that_a_failed_member_could_not_finish() throws IOException {
         cluster.startAll("a");
         Group failed = cluster.group("a");
         breakDisk("a");
@@ -296,7 +299,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_failed_member_holds_on_to_its_state_until_the_disk_works() throws IOException {
+    void failed_member_retains_its_state_until_the_disk_works_again() throws IOException {
         cluster.startAll("a");
         Group a = cluster.group("a");
         Closeable fault = breakDisk("a");
@@ -341,7 +344,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_closing_node_waits_for_the_file_of_a_member_that_has_yielded() throws IOException {
+    void closing_node_waits_for_the_rescue_file_of_a_member_that_has_yielded() throws IOException {
         split();
         cluster.jvm("c").hold("transfer");
         cluster.heal();
@@ -354,7 +357,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_refresh_does_not_take_the_state_from_a_file_that_is_about_to_be_written() throws IOException {
+    void bundle_refresh_lets_a_pending_rescue_file_be_written_with_the_full_state() throws IOException {
         split();
         cluster.jvm("c").hold("transfer");
         cluster.heal();
@@ -387,7 +390,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void an_excluded_member_that_can_not_retain_one_model_saves_the_others() throws IOException {
+    void excluded_member_that_cannot_retain_one_model_saves_the_other_models_to_a_rescue_file() throws IOException {
         cluster.extraModels = List.of(AddedModelTest.LATE);
         cluster.startAll("a", "b", "c");
         cluster.submit("c", "before");
@@ -413,7 +416,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_second_failure_keeps_the_file_of_the_first() {
+    void second_failure_does_not_overwrite_the_first_rescue_file() {
         cluster.startAll("a", "b", "c");
         failAlone("b");
         cluster.kill("b");
@@ -427,7 +430,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_failing_disk_leaves_no_backup_that_lacks_an_intact_model() {
+    void transient_disk_failure_does_not_produce_a_rescue_file_that_omits_an_intact_model() {
         cluster.startAll("a");
         cluster.history("a").prefix = out -> {
             // The interrupt fails the write to the spool's file. Afterwards, the disk works again.

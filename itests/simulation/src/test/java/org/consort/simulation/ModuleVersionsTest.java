@@ -47,7 +47,7 @@ class ModuleVersionsTest {
     }
 
     @Test
-    void a_member_stays_in_the_view_while_higher_versions_come_beside_the_old_versions_and_go_again() {
+    void member_stays_in_the_view_while_higher_module_versions_are_installed_and_uninstalled() {
         bootstrap(a, b, c);
         MemberId before = group(b).self();
         for (Module module :
@@ -67,7 +67,7 @@ class ModuleVersionsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_node_without_its_last_protocol_joins_the_group_on_another_protocol(boolean restarts) {
+    void node_that_lost_its_previous_protocol_rejoins_after_the_group_switches_to_another_protocol(boolean restarts) {
         bootstrap(a, b, c);
         finish(c.uninstall(RING, 1));
         awaitServing(a, b);
@@ -108,7 +108,7 @@ class ModuleVersionsTest {
     }
 
     @Test
-    void a_node_without_its_protocol_does_not_bootstrap_the_group_and_says_why() {
+    void node_without_its_protocol_does_not_bootstrap_the_group_and_reports_why() {
         bootstrap(a);
         finish(a.uninstall(RING, 1));
         a.kill(false);
@@ -124,7 +124,7 @@ class ModuleVersionsTest {
     /** The node used to enter the durable epoch without a snapshot. If it then had to rejoin, it had no state. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 4, 8, 100})
-    void a_change_to_a_durable_stack_does_not_wait_for_a_missing_model(int offsetTenthsOfMillis) {
+    void group_keeps_serving_if_a_model_is_uninstalled_during_a_change_to_a_durable_stack(int offsetTenthsOfMillis) {
         bootstrap(a, b);
         long offsetNanos = offsetTenthsOfMillis * VirtualClock.MILLI / 10;
         site.clock().after(offsetNanos, () -> b.uninstall(DATABASE, 1));

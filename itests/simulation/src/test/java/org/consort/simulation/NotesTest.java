@@ -64,25 +64,25 @@ class NotesTest {
 
     @Test
     @Tag("full")
-    void an_answer_before_the_log_has_it_is_caught() {
+    void checker_detects_a_result_that_is_returned_before_it_is_in_the_log() {
         caught(NotesFlaw.TELLS_TOO_SOON);
     }
 
     @Test
     @Tag("full")
-    void a_call_that_is_executed_again_after_a_takeover_is_caught() {
+    void checker_detects_a_call_that_is_executed_again_after_a_takeover() {
         caught(NotesFlaw.REPEATS_AFTER_TAKEOVER);
     }
 
     @Test
     @Tag("full")
-    void a_snapshot_without_the_queued_calls_is_caught() {
+    void checker_detects_a_snapshot_without_the_queued_calls() {
         caught(NotesFlaw.FORGETS_QUEUED_CALLS);
     }
 
     @Test
     @Tag("full")
-    void an_object_that_misses_a_call_is_caught() {
+    void checker_detects_a_replica_that_skips_a_call() {
         caught(NotesFlaw.SKIPS_CALLS);
     }
 

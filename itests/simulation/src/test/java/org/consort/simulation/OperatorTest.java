@@ -11,22 +11,22 @@ import org.junit.jupiter.api.Test;
 class OperatorTest {
 
     @FixedSeeds(300)
-    void random_tasks_and_faults(Seeds.Chunk seeds) {
+    void group_keeps_its_state_and_heals_after_random_tasks_and_faults(Seeds.Chunk seeds) {
         seeds.forEach(OperatorRun::run);
     }
 
     @FixedSeeds(100)
-    void a_forgotten_node_boots(Seeds.Chunk seeds) {
+    void group_keeps_serving_when_a_retired_node_boots_again(Seeds.Chunk seeds) {
         seeds.forEach(seed -> OperatorRun.run(seed, Task.BOOT_FORGOTTEN));
     }
 
     @FixedSeeds(60)
-    void two_versions_of_each_module_come_and_go_in_any_order(Seeds.Chunk seeds) {
+    void group_heals_after_two_versions_of_each_module_are_started_and_stopped_in_any_order(Seeds.Chunk seeds) {
         seeds.forEach(seed -> OperatorRun.run(seed, Task.SHUFFLE_MODULES, Task.SHUFFLE_MODULES));
     }
 
     @Test
-    void a_member_that_ends_before_its_first_snapshot_is_on_disk_keeps_the_state() {
+    void member_that_stops_before_its_first_snapshot_is_on_disk_keeps_the_state() {
         OperatorRun.run(424, Task.SHUFFLE_MODULES, Task.SHUFFLE_MODULES);
     }
 
@@ -41,12 +41,12 @@ class OperatorTest {
     }
 
     @Test
-    void a_process_stalls_for_longer_than_its_transport_may_be_away() {
+    void group_heals_after_a_process_stalls_for_longer_than_its_transport_may_be_missing() {
         OperatorRun.run(9855);
     }
 
     @Test
-    void fresh_seeds() {
+    void random_tasks_and_faults_pass_fresh_seeds() {
         Seeds.fresh("OperatorTest", 15).forEach(OperatorRun::run);
     }
 

@@ -78,7 +78,7 @@ class OutageTest {
     }
 
     @Test
-    void nothing_goes_back_and_a_time_to_live_includes_the_outage() {
+    void state_never_moves_backwards_and_the_outage_counts_towards_a_time_to_live() {
         LongStream.concat(LongStream.range(0, 4), Seeds.fresh("outages", 9))
                 .forEach(seed -> assertEquals(Set.of(), run(seed, Flaw.NONE), "seed " + seed));
     }
@@ -90,7 +90,7 @@ class OutageTest {
         "CLOCKS_STAND_STILL, a row expires late",
         "CLOCKS_RUN_FAST, a row expires early"
     })
-    void a_planted_flaw_is_caught(Flaw flaw, String violation) {
+    void checker_detects_each_planted_bug(Flaw flaw, String violation) {
         Set<String> found = run(flaw == Flaw.SHOWS_THE_REPLAY ? 3 : 0, flaw);
         assertTrue(found.contains(violation), found::toString);
     }

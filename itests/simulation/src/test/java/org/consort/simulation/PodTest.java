@@ -38,17 +38,17 @@ class PodTest {
     private GroupSettings settings = Contract.AVAILABLE.settings;
 
     @FixedSeeds(100)
-    void random_tasks_under_both_contracts(Seeds.Chunk seeds) {
+    void group_heals_after_random_pod_events_under_both_contracts(Seeds.Chunk seeds) {
         seeds.forEach(PodRun::run);
     }
 
     @FixedSeeds(100)
-    void pods_are_cut_off_with_their_name_server_and_deleted(Seeds.Chunk seeds) {
+    void group_heals_after_pods_are_partitioned_with_stale_dns_and_then_deleted(Seeds.Chunk seeds) {
         seeds.forEach(seed -> PodRun.run(seed, Task.PARTITION));
     }
 
     @Test
-    void fresh_seeds() {
+    void random_pod_events_pass_fresh_seeds() {
         Seeds.fresh("PodTest", 12).forEach(PodRun::run);
     }
 
@@ -81,7 +81,7 @@ class PodTest {
     }
 
     @Test
-    void under_last_survivor_new_pods_do_not_wait_for_a_sponsor_that_was_lost() {
+    void under_last_survivor_pod_whose_sponsors_die_while_it_rejoins_keeps_its_state_and_admits_new_pods() {
         deploy();
         // This pod yields to the other two pods, which are lost before it has their state.
         List<Runnable> repairs = Stream.of("b", "c")
@@ -146,7 +146,7 @@ class PodTest {
 
     /** The pod that is left stays ready, so an operator looks at the new pods first. */
     @Test
-    void pods_that_replace_two_lost_volumes_say_that_the_group_is_blocked() {
+    void pods_that_replace_two_lost_volumes_report_that_the_group_is_blocked() {
         settings = Contract.CONSISTENT.settings;
         list("shop-0", "shop-1", "shop-2");
         start("shop-0", "shop-1", "shop-2");

@@ -42,7 +42,7 @@ class PowerLossTest {
                 1797920446000224L,
                 1797920446000377L
             })
-    void seeds_that_failed_once_pass(long seed) {
+    void seeds_that_failed_in_the_past_pass(long seed) {
         RingRuns.POWER_LOSS.pass(seed);
     }
 

@@ -32,7 +32,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void nothing_is_lost_or_doubled_under_load_and_nobody_leaves() {
+    void protocol_update_under_load_loses_or_duplicates_nothing_and_no_member_leaves() {
         cluster.startAll("a", "b", "c");
         List<MemberId> selves =
                 List.of(cluster.group("a").self(), cluster.group("b").self());
@@ -66,7 +66,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void the_only_member_keeps_the_groups_state() {
+    void sole_member_keeps_the_groups_state_during_a_protocol_update() {
         cluster.start("a");
         cluster.awaitTogether("a");
         CompletableFuture<Outcome<ByteBuffer>> before = cluster.history("a").add("before");
@@ -84,7 +84,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void a_protocol_that_stays_away_makes_its_node_leave_and_rejoin_when_it_is_back() {
+    void node_leaves_if_its_protocol_is_missing_for_too_long_and_rejoins_when_it_is_installed() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
         cluster.startAll("a", "b");
         MemberId before = cluster.group("b").self();
@@ -104,7 +104,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_dies_while_the_protocol_is_away_is_removed_when_it_is_back() {
+    void member_that_dies_during_a_protocol_update_is_removed_when_the_update_ends() {
         cluster.startAll("a", "b", "c");
         assertTrue(cluster.replaced(begin("b")));
         cluster.kill("a");
@@ -117,7 +117,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void the_stack_can_be_changed_again_afterwards_and_who_joins_is_let_in() {
+    void stack_changes_and_joins_work_after_a_protocol_update() {
         cluster.startAll("a", "b");
         assertTrue(cluster.replaced(begin("b")));
         assertTrue(bring("b"));
@@ -132,7 +132,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void a_protocol_that_vanishes_between_the_vote_for_it_and_its_epoch_is_waited_for() {
+    void member_waits_for_a_protocol_that_is_uninstalled_between_its_vote_and_the_new_epoch() {
         cluster.startAll("a", "b");
         CompletableFuture<Outcome<StackChangeResult>> changed =
                 Outcome.of(cluster.group("a").admin().changeStack(cluster.narrowStack()));
@@ -155,7 +155,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_is_cut_off_from_the_others_ends_and_retains_its_state() {
+    void partitioned_member_stops_for_a_protocol_update_and_retains_its_state() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
         cluster.startAll("a", "b", "c");
         cluster.cut("b", "a");

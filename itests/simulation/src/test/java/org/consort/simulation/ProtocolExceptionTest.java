@@ -46,7 +46,7 @@ class ProtocolExceptionTest {
     private static final String ALL_NODES = "[abc]";
 
     @Test
-    void a_rejoin_does_not_hide_an_unexpected_exception() {
+    void simulator_reports_an_unexpected_protocol_exception_even_if_the_member_rejoins() {
         int[] submissions = {0};
         var once = new InterceptedProtocol("ring", new RingFactory(), (node, method) -> {
             if (method.equals("submit") && ++submissions[0] == 20) {
@@ -66,7 +66,7 @@ class ProtocolExceptionTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"start", "checkpoint", "stored", "onFrame", "flush|stop|close", "leader"})
-    void another_protocol_continues_with_all_entries(String methods) {
+    void group_forced_to_another_protocol_continues_with_all_entries(String methods) {
         for (long seed : seeds()) {
             failAndForce(seed, methods);
         }
@@ -82,7 +82,7 @@ class ProtocolExceptionTest {
      * its log.
      */
     @Test
-    void a_force_at_a_member_in_memory_asks_the_nodes_that_have_a_later_log() {
+    void force_at_an_in_memory_member_consults_the_nodes_that_have_a_newer_log() {
         Run run = new Run(3, ALL_NODES, "flush|stop|close", callsBeforeFailure(3));
         run.run("quorum", force("a", 5_000, Force.IF_BLOCKED));
         assertFalse(((StackChangeResult) run.forced.get(0).orThrow()).missing().contains("b"));
@@ -103,7 +103,7 @@ class ProtocolExceptionTest {
     }
 
     @Test
-    void an_unreadable_log_is_left_only_if_the_operator_insists() {
+    void unreadable_log_is_set_aside_only_if_the_operator_insists() {
         for (long seed : seeds()) {
             Run run = new Run(seed, ALL_NODES, ".*", 3_000);
             run.run("quorum", force("a", 8_000, Force.IF_BLOCKED), force("a", 12_000, Force.EVEN_IF_ORDERING));
@@ -126,7 +126,7 @@ class ProtocolExceptionTest {
 
     /** The snapshots of a and b are from the previous epoch, so the lagging node c seems to be ahead of them. */
     @Test
-    void an_unreadable_log_is_not_replaced_by_the_state_of_a_node_that_lags_in_its_last_epoch() {
+    void unreadable_log_is_not_replaced_by_the_state_of_a_lagging_node_in_the_same_epoch() {
         Run run = new Run(2, "[ab]", "recovered", 0);
         run.logBytes = 100_000_000;
         run.correctedMillis = 5_500;
@@ -151,7 +151,7 @@ class ProtocolExceptionTest {
     }
 
     @Test
-    void one_member_rejoins_by_itself() {
+    void member_rejoins_by_itself_if_the_protocol_fails_only_at_that_member() {
         for (long seed : seeds()) {
             Run run = new Run(seed, "b", ".*", 1_000);
             run.correctedMillis = 3_000;

@@ -71,7 +71,7 @@ class ProtocolFailureTest extends Scenarios {
                 "nextDeadlineNanos",
                 "start|stop|close"
             })
-    void a_group_returns_to_its_previous_protocol(String methods) {
+    void group_falls_back_to_its_previous_protocol_if_the_new_protocol_throws(String methods) {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");
         fails = (node, method) -> method.matches(methods);
@@ -114,7 +114,7 @@ class ProtocolFailureTest extends Scenarios {
     }
 
     @Test
-    void a_durable_protocol_may_fail_before_anything_is_on_disk() {
+    void state_survives_if_a_durable_protocol_fails_before_anything_is_on_disk() {
         isDurable = true;
         cluster.keepsFiles = true;
         cluster.startAll("a");
@@ -128,7 +128,7 @@ class ProtocolFailureTest extends Scenarios {
     }
 
     @Test
-    void a_joiner_that_was_ready_for_the_previous_stack_is_not_admitted_to_one_that_it_cannot_run() {
+    void joiner_is_not_admitted_if_the_stack_changes_to_one_that_it_cannot_run() {
         isDurable = true;
         cluster.keepsFiles = true;
         cluster.startAll("a");
@@ -149,7 +149,7 @@ class ProtocolFailureTest extends Scenarios {
     /** After 10.5 s, the members are about to leave because of the model. */
     @ParameterizedTest
     @ValueSource(ints = {0, 10_500})
-    void the_state_survives_while_a_model_is_being_updated(int awayMillis) {
+    void state_survives_a_protocol_failure_while_a_model_is_being_updated(int awayMillis) {
         cluster.startAll("a", "b", "c");
         var changed = cluster.group("a").admin().changeStack(FAULTY);
         cluster.await("the change", changed::isDone);
@@ -176,7 +176,7 @@ class ProtocolFailureTest extends Scenarios {
     }
 
     @Test
-    void the_state_survives_while_an_added_model_has_not_started() {
+    void state_survives_a_protocol_failure_while_an_added_model_has_not_started() {
         cluster.startAll("a");
         cluster.submit("a", "before");
         Group a = cluster.group("a");
@@ -197,7 +197,7 @@ class ProtocolFailureTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_broken_tail_does_not_cost_what_another_node_has_applied(boolean isBrokenAtBoth) {
+    void invalid_undelivered_tail_does_not_lose_entries_that_another_node_has_applied(boolean isBrokenAtBoth) {
         cluster.startAll("a", "b", "c");
         cluster.await("the change", cluster.group("a").admin().changeStack(FAULTY)::isDone);
         cluster.submit("b", "before");
@@ -224,13 +224,13 @@ class ProtocolFailureTest extends Scenarios {
     }
 
     @Test
-    void only_a_frame_can_be_malformed() {
+    void malformed_exception_outside_frame_handling_counts_as_a_protocol_failure() {
         exception = new MalformedException("planted");
-        a_group_returns_to_its_previous_protocol("flush");
+        group_falls_back_to_its_previous_protocol_if_the_new_protocol_throws("flush");
     }
 
     @Test
-    void the_others_continue_if_it_fails_at_one_member() {
+    void other_members_continue_if_the_protocol_fails_at_one_member() {
         bootstrapOnFaulty();
         fails = (node, method) -> node.equals("c");
         awaitFailure("c");
@@ -261,7 +261,7 @@ class ProtocolFailureTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(strings = {"validate", "isDurable", "create"})
-    void a_factory_that_throws_gets_the_change_refused(String faulty) {
+    void stack_change_is_refused_if_the_protocol_factory_throws(String faulty) {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");
         fails = (node, method) -> method.equals(faulty);
@@ -271,7 +271,7 @@ class ProtocolFailureTest extends Scenarios {
 
     @Test
     void a_protocol_that_has_failed_is_refused_until_it_is_updated() {
-        a_group_returns_to_its_previous_protocol("start");
+        group_falls_back_to_its_previous_protocol_if_the_new_protocol_throws("start");
         assertRefused(FAULTY, "Update its bundle");
         fails = (node, method) -> false;
         cluster.groups.keySet().forEach(name -> cluster.install(name, new Faulty()));

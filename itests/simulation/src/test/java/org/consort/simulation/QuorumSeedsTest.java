@@ -7,17 +7,17 @@ import org.junit.jupiter.api.Test;
 class QuorumSeedsTest {
 
     @FixedSeeds(2_000)
-    void bare_machines_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void quorum_protocol_without_the_host_passes_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.BARE::pass);
     }
 
     @FixedSeeds(100)
-    void whole_nodes_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void complete_nodes_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.WORLD::pass);
     }
 
     @FixedSeeds(100)
-    void groups_go_from_ring_to_quorum_and_back(Seeds.Chunk seeds) {
+    void groups_switch_from_ring_to_quorum_and_back(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.PROTOCOLS::pass);
     }
 
@@ -29,7 +29,7 @@ class QuorumSeedsTest {
 
     /** A voter died while another one, which the group could not spare, wanted to leave. */
     @Test
-    void the_dead_are_removed_though_somebody_can_not_be_let_go() {
+    void dead_voter_is_removed_even_while_another_voter_is_not_allowed_to_leave() {
         QuorumRuns.READS.pass(1838563981758498L);
     }
 
@@ -37,7 +37,7 @@ class QuorumSeedsTest {
      * A member that had joined was the leader, and an older member lacked what was ordered before the leader joined.
      */
     @Test
-    void a_leader_that_never_had_what_another_lacks_gives_way() {
+    void leader_steps_down_if_it_never_had_the_entries_that_a_follower_lacks() {
         QuorumRuns.BARE.pass(1838567856674942L);
     }
 
@@ -46,13 +46,13 @@ class QuorumSeedsTest {
      * bring that voter up to date.
      */
     @Test
-    void nobody_new_votes_while_a_voter_lacks_what_only_others_have() {
+    void new_member_does_not_become_a_voter_while_a_voter_lacks_entries_that_only_older_members_have() {
         QuorumRuns.BARE.pass(1840871753924243L);
     }
 
     /** A voter was cut off during a join. The older members died, and the joiner needed that voter for a quorum. */
     @Test
-    void a_voter_that_nobody_can_bring_up_to_date_still_counts() {
+    void voter_that_no_member_can_bring_up_to_date_still_counts_towards_the_quorum() {
         QuorumRuns.BARE.pass(1841563837653044L);
     }
 
@@ -61,13 +61,13 @@ class QuorumSeedsTest {
      * request.
      */
     @Test
-    void a_joiner_that_begins_again_is_not_sent_the_rest_of_the_old_transfer() {
+    void joiner_that_restarts_its_join_is_not_sent_the_rest_of_the_old_transfer() {
         QuorumRuns.WORLD.pass(91_000_264L);
     }
 
     /** The other half may have continued with the joiner. */
     @Test
-    void half_elects_nobody_while_a_joiner_may_have_voted() {
+    void half_of_the_members_elect_no_leader_while_a_joiner_may_have_voted() {
         QuorumRuns.WORLD.pass(1841115219561186L);
     }
 
@@ -76,21 +76,21 @@ class QuorumSeedsTest {
      * recover.
      */
     @Test
-    void a_majority_that_can_not_elect_continues_with_the_remaining_copies() {
+    void majority_that_cannot_elect_a_leader_recovers_from_the_remaining_copies_of_the_state() {
         QuorumRuns.WORLD.pass(1841115219556779L);
         QuorumRuns.WORLD.pass(1841115219564372L);
     }
 
     /** The leader had joined with the very view with which another was to begin, or with a later one. */
     @Test
-    void a_joiner_begins_though_the_leader_is_hardly_older() {
+    void joiner_starts_even_if_the_leader_joined_in_the_same_or_a_later_view() {
         QuorumRuns.BARE.pass(1840871753929576L);
         QuorumRuns.BARE.pass(1840871753924999L);
     }
 
     /** A member led to the end of a view that it was not in, and its own messages came behind that. */
     @Test
-    void a_leader_that_is_out_appends_nothing_of_its_own() {
+    void leader_that_is_being_removed_appends_none_of_its_own_messages() {
         QuorumRuns.BARE.pass(1840871753951350L);
     }
 
@@ -110,19 +110,19 @@ class QuorumSeedsTest {
      * answered members of that epoch.
      */
     @Test
-    void a_member_that_went_on_though_it_was_left_out_tells_others_how_the_view_ended() {
+    void excluded_member_that_entered_the_next_epoch_tells_the_other_members_how_the_view_ended() {
         QuorumRuns.GUARDED.pass(71557);
     }
 
     @Test
     @Tag("full")
-    void bare_machines_pass_fresh_seeds() {
+    void quorum_protocol_without_the_host_passes_fresh_seeds() {
         Seeds.fresh("quorum BARE", 200).forEach(QuorumRuns.BARE::pass);
     }
 
     @Test
     @Tag("full")
-    void whole_nodes_pass_fresh_seeds() {
+    void complete_nodes_pass_fresh_seeds() {
         Seeds.fresh("quorum WORLD", 4).forEach(QuorumRuns.WORLD::pass);
     }
 

@@ -33,7 +33,7 @@ class ReadPointTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_may_read_has_all_that_was_acknowledged_to_others() {
+    void member_has_all_acknowledged_writes_once_its_read_point_completes() {
         cluster.startAll("a", "b", "c");
         for (int i = 0; i < 20; i++) {
             Outcome<ByteBuffer> written = await(cluster.history("a").add("x" + i));
@@ -46,7 +46,7 @@ class ReadPointTest extends Scenarios {
     }
 
     @Test
-    void reads_that_wait_together_share_one_question() {
+    void concurrent_reads_share_one_read_point_request() {
         cluster.startAll("a", "b", "c");
         List<CompletableFuture<Outcome<Receipt>>> reads = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
@@ -58,7 +58,7 @@ class ReadPointTest extends Scenarios {
     }
 
     @Test
-    void too_many_reads_at_a_time_are_told_to_come_later() {
+    void reads_beyond_the_concurrency_limit_are_rejected_as_busy() {
         cluster.startAll("a", "b", "c");
         List<CompletableFuture<Outcome<Receipt>>> reads = new ArrayList<>();
         for (int i = 0; i < (1 << 16) + 10; i++) {
@@ -73,7 +73,7 @@ class ReadPointTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_is_not_in_the_group_yet_or_any_more_is_told_so() {
+    void read_before_joining_or_after_leaving_is_rejected_as_not_a_member() {
         Group early = cluster.start("b");
         assertTrue(isRejected(await(Outcome.of(early.readPoint())), Reason.NOT_A_MEMBER));
         cluster.start("a");
@@ -85,7 +85,7 @@ class ReadPointTest extends Scenarios {
     }
 
     @Test
-    void a_read_in_a_group_that_can_not_go_on_is_given_up_and_says_why() {
+    void read_at_a_partitioned_member_times_out_as_blocked() {
         cluster.settings = cluster.settings.with("read.timeout.ms", "500");
         cluster.startAll("a", "b", "c");
         cluster.cutBoth("a", "b");
@@ -95,7 +95,7 @@ class ReadPointTest extends Scenarios {
     }
 
     @Test
-    void a_model_reads_on_its_own_thread_once_its_state_is_new_enough() {
+    void read_point_callback_of_a_model_sees_all_acknowledged_writes() {
         cluster.startAll("a", "b", "c");
         await(cluster.history("a").add("x"));
         List<String> seen = new ArrayList<>();

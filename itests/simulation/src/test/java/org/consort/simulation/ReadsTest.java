@@ -40,28 +40,28 @@ class ReadsTest {
     private static final int MAX_SEEDS = 300;
 
     @FixedSeeds(300)
-    void bare_rings_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void ring_protocol_without_the_host_passes_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.READS::pass);
     }
 
     @FixedSeeds(300)
-    void bare_quorums_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void quorum_protocol_without_the_host_passes_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.READS::pass);
     }
 
     @FixedSeeds(100)
-    void whole_nodes_on_rings_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void complete_nodes_on_the_ring_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.READERS::pass);
     }
 
     @FixedSeeds(100)
-    void whole_nodes_that_change_their_protocol_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void complete_nodes_that_change_their_protocol_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.READERS::pass);
     }
 
     @Test
     @Tag("full")
-    void bare_machines_pass_fresh_seeds() {
+    void both_protocols_without_the_host_pass_fresh_seeds() {
         int count = 40;
         Seeds.fresh("ring READS", count).forEach(RingRuns.READS::pass);
         Seeds.fresh("quorum READS", count).forEach(QuorumRuns.READS::pass);
@@ -80,24 +80,24 @@ class ReadsTest {
     }
 
     @Test
-    void an_answer_without_a_question_to_the_others_is_caught_in_both_protocols() {
+    void checker_detects_a_read_answered_without_contacting_other_members_in_both_protocols() {
         caught(new Linearizability(), new Planted(new RingFactory(), Bug.ASKS_NOBODY));
         caught(new Linearizability(), new Planted(new QuorumFactory(), Bug.ASKS_NOBODY));
     }
 
     @Test
-    void an_answer_of_a_deposed_leader_is_caught() {
+    void checker_detects_a_read_answered_by_a_deposed_leader() {
         caught(new Linearizability(), new Planted(new QuorumFactory(), Bug.LEADS_BY_ITS_OWN_WORD));
     }
 
     @Test
-    void an_answer_before_delivery_is_caught_in_both_protocols() {
+    void checker_detects_a_read_answered_before_delivery_in_both_protocols() {
         caught(new Linearizability(), new Planted(new RingFactory(), Bug.ANSWERS_BEFORE_DELIVERY));
         caught(new Linearizability(), new Planted(new QuorumFactory(), Bug.ANSWERS_BEFORE_DELIVERY));
     }
 
     @Test
-    void a_read_that_a_view_change_loses_is_caught_in_both_protocols() {
+    void checker_detects_a_read_lost_in_a_view_change_in_both_protocols() {
         caught(new Liveness(), new Planted(new RingFactory(), Bug.FORGETS_AT_VIEWS));
         caught(new Liveness(), new Planted(new QuorumFactory(), Bug.FORGETS_AT_VIEWS));
     }

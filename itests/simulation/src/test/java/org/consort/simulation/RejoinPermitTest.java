@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RejoinPermitTest extends Scenarios {
 
     @Test
-    void one_member_at_a_time_may_leave_but_not_the_last() {
+    void rejoin_permit_is_granted_to_one_member_at_a_time_and_never_to_the_last_member() {
         cluster.startAll("a", "b", "c");
         assertTrue(request("b"));
         assertFalse(request("a"));
@@ -31,7 +31,7 @@ class RejoinPermitTest extends Scenarios {
     }
 
     @Test
-    void a_permit_outlasts_the_death_of_the_oldest_member() {
+    void rejoin_permit_stays_valid_when_the_oldest_member_dies() {
         cluster.startAll("a", "b", "c");
         assertTrue(request("b"));
 
@@ -47,7 +47,7 @@ class RejoinPermitTest extends Scenarios {
 
     @ParameterizedTest
     @MethodSource("moments")
-    void at_most_one_other_member_may_leave_at_any_moment_while_the_oldest_one_does(int moment) {
+    void at_most_one_other_member_gets_a_permit_while_the_oldest_member_is_leaving(int moment) {
         cluster.startAll("a", "b", "c");
         assertTrue(request("a"));
         cluster.group("a").leave();

@@ -38,7 +38,7 @@ class RejoinTest {
     private static final Schedule.Load LOAD = new Schedule.Load(3_000, 20_000, 100, 0.8);
 
     @Test
-    void registered_types_keep_executing_at_members_that_rejoin_under_load() {
+    void registered_handlers_keep_running_at_members_that_rejoin_under_load() {
         Seeds.fixed(20).forEach(RejoinTest::pass);
     }
 
@@ -103,7 +103,7 @@ class RejoinTest {
     class Scripted extends Scenarios {
 
         @Test
-        void a_model_is_there_at_once_and_stays_the_same_through_incarnations_and_after_the_last() {
+        void model_api_is_available_before_the_join_and_stays_the_same_object_across_incarnations() {
             Group c = cluster.start("c");
             HistoryModel.NodeModel held = c.get(HistoryModel.NodeModel.class);
             assertTrue(held.machines.isEmpty(), "no incarnation has started");
@@ -124,7 +124,7 @@ class RejoinTest {
         }
 
         @Test
-        void a_machine_of_an_incarnation_that_is_over_does_nothing_any_more() {
+        void state_machine_of_an_ended_incarnation_runs_no_tasks_timers_or_submissions() {
             cluster.startAll("a", "b", "c");
             HistoryModel former = cluster.history("c");
             exclude("c");
@@ -142,7 +142,7 @@ class RejoinTest {
         }
 
         @Test
-        void submissions_under_load_all_have_outcomes_that_are_true_after_a_rejoin() {
+        void all_submissions_under_load_have_accurate_outcomes_after_a_rejoin() {
             cluster.startAll("a", "b", "c");
             List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
             cluster.pause("c");
@@ -169,7 +169,7 @@ class RejoinTest {
         }
 
         @Test
-        void a_model_that_refuses_its_settings_refuses_the_join_and_nothing_stays_behind() {
+        void join_fails_without_side_effects_if_a_model_rejects_its_settings() {
             cluster.seeds("a");
             var good = cluster.settings;
             cluster.settings = good.with("history.colour", "red");

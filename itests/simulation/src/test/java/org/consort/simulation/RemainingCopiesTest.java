@@ -41,7 +41,7 @@ class RemainingCopiesTest {
     /** The votes of the dead majority are lost with their processes. */
     @ParameterizedTest
     @CsvSource({"3, 1", "4, 1", "5, 1", "5, 2"})
-    void most_members_of_a_quorum_crash_and_return(int members, int remaining) {
+    void quorum_group_recovers_after_most_members_crash_and_restart(int members, int remaining) {
         List<Schedule.Timed> faults = kill(names(remaining, members), true, Fault.DiskFate.KEPT);
         assertComplete(QuorumRuns::whole, members, faults);
     }
@@ -49,7 +49,7 @@ class RemainingCopiesTest {
     /** The others continued without those that were cut off, and then lost their power. */
     @ParameterizedTest
     @CsvSource({"3, 1", "4, 1", "5, 2"})
-    void a_ring_continued_without_the_remaining_members_and_lost_its_power(int members, int remaining) {
+    void ring_recovers_from_the_excluded_members_after_the_majority_loses_power(int members, int remaining) {
         List<Schedule.Timed> faults = kill(names(remaining, members), true, Fault.DiskFate.KEPT);
         faults.add(Schedule.at(200, new Fault.Split(names(0, remaining), 1_500)));
         assertComplete(RingRuns::whole, members, faults);
@@ -60,7 +60,7 @@ class RemainingCopiesTest {
      * has its state.
      */
     @Test
-    void a_ring_continued_without_a_member_that_was_stopped() {
+    void ring_recovers_from_a_paused_member_after_the_other_members_lose_power() {
         List<Schedule.Timed> faults = kill(Set.of("b", "c"), true, Fault.DiskFate.KEPT);
         faults.add(Schedule.at(200, new Fault.Pause("a", 1_500)));
         assertComplete(RingRuns::whole, 3, faults);
@@ -68,7 +68,7 @@ class RemainingCopiesTest {
 
     /** They can't say who else was in the group. */
     @Test
-    void members_that_lost_their_disks_too_do_not_count() {
+    void group_stays_blocked_if_the_restarted_members_have_also_lost_their_disks() {
         List<Schedule.Timed> faults = kill(Set.of("b", "c"), true, Fault.DiskFate.EMPTIED);
         faults.add(Schedule.at(200, new Fault.Split(Set.of("a"), 1_500)));
         for (long seed = 1; seed <= SEEDS; seed++) {
@@ -129,7 +129,7 @@ class RemainingCopiesTest {
         private StateCopy retained = StateCopy.NONE;
 
         @BeforeEach
-        void cut_off_a_member() {
+        void partition_one_member() {
             cluster.startAll("a", "b", "c");
             cluster.cutBoth("a", "b");
             cluster.cutBoth("a", "c");
@@ -142,7 +142,7 @@ class RemainingCopiesTest {
          * request was on the way for long.
          */
         @Test
-        void only_requests_count_that_were_sent_after_all_others_had_asked() {
+        void join_request_counts_only_if_it_was_sent_after_all_other_nodes_had_asked_to_join() {
             ask("b", 1, 0, ALL);
             long old = copies.round();
             ask("c", 1, 0, ALL);
@@ -158,7 +158,7 @@ class RemainingCopiesTest {
         }
 
         @Test
-        void a_node_that_only_others_remember_has_to_ask_too() {
+        void node_that_only_other_nodes_remember_must_also_ask_to_join() {
             confirm("b", List.of("a", "c", "d"));
             confirm("c", ALL);
             assertEquals(false, copies.noOtherNodeHasState());
@@ -170,7 +170,7 @@ class RemainingCopiesTest {
         }
 
         @Test
-        void a_member_that_has_lost_its_files_does_not_count() {
+        void join_request_from_a_member_that_lost_its_files_does_not_count() {
             for (List<String> remembered : List.of(List.<String>of(), List.of("b"))) {
                 confirm("b", remembered);
                 confirm("c", ALL);
@@ -182,7 +182,7 @@ class RemainingCopiesTest {
 
         /** They may be members of another group of the same name. */
         @Test
-        void nodes_that_nobody_remembers_do_not_count() {
+        void join_requests_from_nodes_that_no_member_remembers_are_ignored() {
             for (int i = 0; i < 300; i++) {
                 ask("z" + i, 1, 0, List.of("z" + i, "w"));
             }
@@ -197,7 +197,7 @@ class RemainingCopiesTest {
         }
 
         @Test
-        void a_node_that_was_never_in_the_group_changes_nothing() {
+        void join_request_from_a_node_that_was_never_a_member_has_no_effect() {
             confirm("b", ALL);
             confirm("c", ALL);
             confirm("b", ALL);
@@ -209,7 +209,7 @@ class RemainingCopiesTest {
 
         /** The other node has everything that this one has, so there is nothing to save. */
         @Test
-        void a_blocked_member_yields_to_newer_retained_state_without_a_file() {
+        void blocked_member_yields_to_newer_retained_state_without_writing_a_rescue_file() {
             Group a = cluster.group("a");
             List<Path> files = cluster.rescueFiles("a");
             StateCopy newer =

@@ -8,7 +8,7 @@ class ReplayTest {
 
     @Test
     @EnabledIfSystemProperty(named = "consort.seed", matches = "-?\\d+")
-    void replays_the_seed_that_was_asked_for() {
+    void replays_the_seed_given_in_the_consort_seed_property() {
         Runs runs =
                 Runs.of(System.getProperty("consort.protocol", "ring"), System.getProperty("consort.level", "BARE"));
         long seed = Long.getLong("consort.seed", 1);

@@ -26,7 +26,7 @@ class ReportedStateTest {
     private final StateRecorder hearing = new StateRecorder();
 
     @Test
-    void listeners_hear_of_a_disk_that_fails_and_that_it_works_again() {
+    void listeners_are_notified_when_a_disk_fails_and_when_it_works_again() {
         Schedule schedule = Schedule.quiet(1, 3)
                 .load(new Schedule.Load(2_000, 20_000, 100, 1))
                 .faults(Schedule.at(500, new Fault.DiskFull("b", 400)));
@@ -57,7 +57,7 @@ class ReportedStateTest {
     }
 
     @Test
-    void nobody_is_blocked_while_nodes_join() {
+    void no_member_reports_blocked_while_nodes_join() {
         for (long seed = 1; seed <= Seeds.scaled(10); seed++) {
             Schedule schedule = Schedule.quiet(seed, 3).faults(Schedule.at(100, new Fault.Join("d")));
             ClusterSim.run(new ClusterSim.Plan(new RingFactory(), List.of(hearing), Map.of()), schedule)

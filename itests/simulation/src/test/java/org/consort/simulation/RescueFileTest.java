@@ -50,7 +50,7 @@ class RescueFileTest {
     private static final long HEALED_MILLIS = 1_000;
 
     @FixedSeeds(20)
-    void what_only_the_losing_side_wrote_can_be_exported(Seeds.Chunk seeds) {
+    void writes_of_the_side_that_yields_can_be_exported_from_its_rescue_file(Seeds.Chunk seeds) {
         seeds.forEach(seed -> run(seed, new SeededRandom(seed).between(1, 200)));
     }
 

@@ -64,7 +64,7 @@ class RestartTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_restart_needs_no_snapshot_and_no_epoch_and_the_survivor_stays_a_member(long seed) {
+    void restart_needs_no_new_snapshot_or_epoch_and_the_survivor_stays_a_member(long seed) {
         String first = node(seed);
         String second = node(seed + 1);
         String survivor = node(seed + 2);
@@ -88,7 +88,7 @@ class RestartTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_member_that_was_cut_off_or_paused_rejoins_with_the_state_that_it_has(long seed) {
+    void partitioned_or_paused_member_rejoins_incrementally_with_its_own_state(long seed) {
         String who = node(seed);
         withoutCompaction(seed)
                 .then(new Fault.Split(Set.of(who), 700), 1_500)
@@ -151,7 +151,7 @@ class RestartTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void entries_that_are_overwritten_after_a_change_of_the_leader_are_no_warning(boolean needsSnapshot) {
+    void entries_overwritten_after_a_leader_change_cause_no_warning(boolean needsSnapshot) {
         leaderIsOverwritten(false, needsSnapshot)
                 .start("a")
                 .servesWithin("a", 500)
@@ -164,7 +164,7 @@ class RestartTest {
     }
 
     @Test
-    void entries_that_are_overwritten_after_a_partition_are_no_warning_although_two_voters_rejoin() {
+    void entries_overwritten_after_a_partition_cause_no_warning_even_if_two_voters_rejoin() {
         new DurableScenario(2, 5)
                 .withSetting("storage.log.bytes", "100000000")
                 .withLoadEvery(20)
@@ -178,7 +178,7 @@ class RestartTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void overwritten_entries_are_a_warning_even_if_the_restarted_voter_is_gone_again(boolean needsSnapshot) {
+    void overwritten_entries_cause_a_warning_even_if_the_restarted_voter_has_left_again(boolean needsSnapshot) {
         leaderIsOverwritten(true, needsSnapshot)
                 .then(new Fault.Leave("b"))
                 .start("a")
@@ -189,7 +189,7 @@ class RestartTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void overwritten_entries_are_a_lasting_warning_if_another_voter_has_restarted(boolean needsSnapshot) {
+    void overwritten_entries_cause_a_persistent_warning_if_another_voter_has_restarted(boolean needsSnapshot) {
         leaderIsOverwritten(true, needsSnapshot)
                 .start("a")
                 .servesWithin("a", 500)
@@ -202,7 +202,7 @@ class RestartTest {
     }
 
     @Test
-    void overwritten_entries_are_a_warning_if_the_node_crashes_before_it_has_decided_on_them() {
+    void overwritten_entries_cause_a_warning_if_the_node_crashes_before_it_has_classified_them() {
         leaderIsOverwritten(false, false)
                 .then(new Fault.Join("a"), 80)
                 .check(
@@ -242,7 +242,7 @@ class RestartTest {
     /** A restart would have to hold that log in memory. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void writes_are_throttled_only_while_they_outrun_a_snapshot(boolean isSlow) {
+    void writes_are_throttled_only_while_the_log_grows_too_fast_for_a_snapshot_to_finish(boolean isSlow) {
         new DurableScenario(1, 3)
                 .withHeap(4 << 20)
                 .withLoadEvery(500)
@@ -264,7 +264,7 @@ class RestartTest {
     }
 
     @Test
-    void a_follower_whose_snapshot_is_outrun_does_not_throttle_the_majority() {
+    void follower_whose_snapshot_cannot_keep_up_with_writes_does_not_throttle_the_majority() {
         DurableScenario scenario = new DurableScenario(1, 3)
                 .withHeap(4 << 20)
                 .withLoadEvery(500)
@@ -306,7 +306,7 @@ class RestartTest {
     }
 
     @Test
-    void a_follower_that_the_majority_needs_stays_although_its_snapshot_is_outrun() {
+    void follower_needed_for_the_majority_stays_and_throttles_writes_if_its_snapshot_cannot_keep_up() {
         new DurableScenario(1, 3)
                 .withHeap(4 << 20)
                 .withLoadEvery(500)
@@ -321,7 +321,7 @@ class RestartTest {
     }
 
     @Test
-    void a_follower_with_a_slow_disk_does_not_set_the_pace_of_the_majority() {
+    void follower_with_a_slow_disk_does_not_slow_down_the_majority() {
         DurableScenario scenario = new DurableScenario(1, 3)
                 .withSetting("storage.log.bytes", "100000000")
                 .withSetting("quorum.window.bytes", "32768")
@@ -346,7 +346,7 @@ class RestartTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_node_gets_no_vote_before_its_first_snapshot_is_on_disk(long seed) {
+    void node_does_not_become_a_voter_before_its_first_snapshot_is_on_disk(long seed) {
         new DurableScenario(2 * seed + 1, 1)
                 .then(new Fault.SnapshotsSlow("b", 2_000, FOREVER), 1)
                 .start("b")
@@ -374,13 +374,13 @@ class RestartTest {
 
     /** The liveness check: the group has to serve while the disks are still slow. */
     @FixedSeeds(100)
-    void a_majority_of_working_disks_serves(Seeds.Chunk seeds) {
+    void group_serves_while_a_majority_of_its_disks_work_even_if_slowly(Seeds.Chunk seeds) {
         seeds.forEach(RestartTest::slowDisks);
     }
 
     /** Under a steady load, nothing was committed while the leader's disk was behind that of its only follower. */
     @Test
-    void a_leader_commits_up_to_what_its_own_disk_has() {
+    void leader_commits_entries_up_to_the_position_of_its_own_disk() {
         slowDisks(103);
     }
 
@@ -426,7 +426,7 @@ class RestartTest {
      * the voters change.
      */
     @FixedSeeds(40)
-    void a_catch_up_may_be_interrupted_at_any_moment(Seeds.Chunk seeds) {
+    void node_catches_up_even_if_the_catch_up_is_interrupted_at_any_point(Seeds.Chunk seeds) {
         seeds.forEach(RestartTest::interruptedCatchUp);
     }
 
@@ -454,7 +454,7 @@ class RestartTest {
 
     @Test
     @Tag("full")
-    void an_election_finishes_although_every_write_is_overdue() {
+    void election_finishes_even_if_every_disk_write_is_overdue() {
         DurableScenario scenario = new DurableScenario(1, 3).withLoadEvery(3_000);
         NODES.forEach(node -> scenario.then(new Fault.DiskSlow(node, 7_000_000, FOREVER), 1));
         scenario.kill("a").servesWithin("b", 84_000).run();
@@ -462,7 +462,7 @@ class RestartTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void copies_of_two_disks_do_not_disturb_the_original(long seed) {
+    void nodes_started_from_copies_of_two_disks_do_not_disturb_the_original_group(long seed) {
         DurableScenario scenario = new DurableScenario(seed, 3)
                 .withLoadEvery(seed % 2 == 0 ? 60 : FOREVER)
                 .then(new Fault.DiskImage(node(seed)), 1)
@@ -476,7 +476,7 @@ class RestartTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_copy_never_casts_the_vote_of_its_original(long seed) {
+    void node_started_from_a_disk_copy_never_votes_in_place_of_the_original(long seed) {
         new DurableScenario(seed, 3)
                 .then(new Fault.DiskImage("c"))
                 .then(new Fault.StartCopies(List.of("c")))
@@ -519,7 +519,7 @@ class RestartTest {
     }
 
     @Test
-    void the_other_nodes_in_reach_stay_out_when_the_group_is_forced() {
+    void other_reachable_nodes_stay_out_of_a_forced_durable_group() {
         List<Group.State> states = new ArrayList<>();
         DurableScenario scenario = new DurableScenario(1, 3)
                 .then(new Fault.Force("c", DURABLE, Force.EVEN_IF_ORDERING))
@@ -531,7 +531,7 @@ class RestartTest {
     }
 
     @Test
-    void a_second_force_is_refused_beside_the_group_that_the_first_has_started() {
+    void second_force_is_refused_while_the_group_from_the_first_force_is_running() {
         DurableScenario scenario = new DurableScenario(1, 3)
                 .kill("a")
                 .kill("b")
@@ -571,7 +571,7 @@ class RestartTest {
     /** The others get the question, but their offers are lost. */
     @ParameterizedTest
     @EnumSource(Force.class)
-    void a_force_at_a_node_that_hears_nobody_does_not_stop_the_majority(Force how) {
+    void force_at_a_node_that_receives_nothing_does_not_stop_the_majority(Force how) {
         DurableScenario scenario = new DurableScenario(2, 3).withLoadEvery(100).kill("c");
         scenario.then(new Fault.PortFiltered("c", 12_000), 1)
                 .start("c")
@@ -589,7 +589,7 @@ class RestartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
-    void a_force_does_not_continue_on_a_disk_that_is_known_to_fail(String asked) {
+    void force_is_refused_if_the_longest_log_is_on_a_failing_disk(String asked) {
         DurableScenario scenario =
                 new DurableScenario(2, 5).withLoadEvery(100).kill("e").kill("b");
         scenario.then(new Fault.DiskFull("a", 12_000), 1_000)
@@ -610,7 +610,7 @@ class RestartTest {
     /** The longest log is at the node that is asked, or at another one. */
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
-    void a_force_answers_when_the_new_log_is_on_disk(String asked) {
+    void force_completes_only_when_the_new_log_is_on_disk(String asked) {
         DurableScenario scenario = withLongestLogAtA();
         List<Outcome<?>> outcomes = scenario.forced;
         scenario.then(new Fault.SnapshotsSlow("a", 2_000, FOREVER), 1)
@@ -658,7 +658,7 @@ class RestartTest {
     }
 
     @Test
-    void a_pause_of_all_nodes_does_not_let_a_small_voter_in() {
+    void pause_of_all_nodes_does_not_admit_a_voter_with_a_small_heap() {
         DurableScenario scenario =
                 new DurableScenario(2, 5).withStateOf(1 << 30).withLoadEvery(200);
         scenario.check("a", process -> scenario.smallNodes.add("e"))
@@ -675,7 +675,7 @@ class RestartTest {
     }
 
     @Test
-    void force_is_suggested_only_when_a_majority_stays_out_of_reach() {
+    void force_is_suggested_only_when_a_majority_stays_unreachable() {
         Consumer<Process> advises = process ->
                 assertTrue(process.group().stateDetail().matches(".*Bring the missing nodes back.*--force.*"));
         Consumer<Process> doesNot =

@@ -63,7 +63,7 @@ class RetainedStateTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void the_member_that_continued_with_the_remaining_copies_crashes(boolean isRing) {
+    void state_survives_a_crash_of_the_member_that_continued_with_the_remaining_copies(boolean isRing) {
         for (long then : moments(2_500, 4_500, 25)) {
             List<Schedule.Timed> faults = new ArrayList<>();
             if (isRing) {
@@ -79,7 +79,7 @@ class RetainedStateTest {
 
     /** The third one was cut off meanwhile, and is about to join again. */
     @Test
-    void the_last_of_two_members_crashes() {
+    void state_survives_a_crash_of_the_last_active_member_while_an_excluded_node_rejoins() {
         for (long then : moments(1_500, 2_500, 10)) {
             keeps(
                     RingRuns::whole,
@@ -95,7 +95,7 @@ class RetainedStateTest {
     /** The joiner has received everything already. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void the_only_member_crashes_while_it_admits_another_one(boolean isRing) {
+    void state_survives_a_crash_of_the_sole_member_while_it_admits_a_joiner(boolean isRing) {
         for (long then : moments(1_050, 1_300, 5)) {
             keeps(
                     isRing ? RingRuns::whole : QuorumRuns::whole,
@@ -107,7 +107,7 @@ class RetainedStateTest {
 
     /** c was cut off first, and is blocked with old state. Then b was, which yields to a. */
     @Test
-    void a_blocked_member_yields_to_a_node_that_has_retained_more() {
+    void blocked_member_yields_to_a_node_that_has_retained_a_newer_state() {
         for (long then : moments(3_000, 3_600, 20)) {
             SimResult result = keeps(
                     RingRuns::whole,
@@ -184,7 +184,7 @@ class RetainedStateTest {
 
         /** A node that is about to join the group does not throw away what the group has since. */
         @Test
-        void retained_state_is_not_forced_while_a_member_is_in_reach() {
+        void force_of_retained_state_is_refused_while_a_member_is_reachable() {
             cluster.startAll("a", "b", "c");
             for (int delay :
                     Seeds.sample(IntStream.range(0, 134).mapToObj(i -> 3 * i).toList())) {
@@ -210,7 +210,7 @@ class RetainedStateTest {
          * another node had retained.
          */
         @Test
-        void retained_state_that_the_forced_group_lacks_goes_to_a_file() throws IOException {
+        void retained_state_that_the_forced_group_lacks_is_saved_to_a_rescue_file() throws IOException {
             withStateRetainedAtC();
             List<Path> files = cluster.rescueFiles("c");
 
@@ -237,7 +237,7 @@ class RetainedStateTest {
         }
 
         @Test
-        void a_node_holds_on_to_its_state_until_the_rescue_file_is_written() throws IOException {
+        void node_retains_its_state_until_the_rescue_file_is_written() throws IOException {
             withStateRetainedAtC();
             List<Path> files = cluster.rescueFiles("c");
             Path directory = cluster.machine("c").dataDirectory();
@@ -255,7 +255,7 @@ class RetainedStateTest {
         }
 
         @Test
-        void retained_state_goes_to_a_file_if_a_model_fails_to_continue_with_it() throws IOException {
+        void retained_state_is_saved_to_a_rescue_file_if_a_model_fails_to_continue_with_it() throws IOException {
             withStateRetainedAtC();
             Group c = cluster.group("c");
             cluster.await("c looks for others", () -> c.stateDetail().contains("--force"));
@@ -358,7 +358,7 @@ class RetainedStateTest {
 
         /** Forcing the group would leave the other node out permanently, although only a setting is wrong. */
         @Test
-        void a_member_that_another_node_denies_names_the_setting_instead_of_force() {
+        void member_that_is_denied_access_advises_checking_the_security_setting_instead_of_forcing() {
             cluster.seeds("a", "b");
             cluster.keepsFiles = true;
             cluster.secret("one");

@@ -9,12 +9,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RingSeedsTest {
 
     @FixedSeeds(1_900)
-    void bare_rings_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void ring_protocol_without_the_host_passes_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.BARE::pass);
     }
 
     @FixedSeeds(300)
-    void whole_nodes_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void complete_nodes_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.WORLD::pass);
     }
 
@@ -43,7 +43,7 @@ class RingSeedsTest {
                 1841114789240233L,
                 1841118905841055L
             })
-    void whole_nodes_pass_seeds_that_failed_once(long seed) {
+    void complete_nodes_pass_seeds_that_failed_in_the_past(long seed) {
         RingRuns.WORLD.pass(seed);
     }
 
@@ -62,22 +62,22 @@ class RingSeedsTest {
                 1838543083735802L,
                 1838543083736515L
             })
-    void bare_rings_pass_seeds_that_failed_once(long seed) {
+    void ring_protocol_without_the_host_passes_seeds_that_failed_in_the_past(long seed) {
         RingRuns.BARE.pass(seed);
     }
 
     @FixedSeeds(100)
-    void bare_rings_with_large_blocks_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void ring_protocol_without_the_host_passes_fixed_seeds_with_large_blocks(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.LARGE::pass);
     }
 
     @FixedSeeds(100)
-    void whole_nodes_that_compare_their_states_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void complete_nodes_that_compare_their_states_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.CONSISTENCY::pass);
     }
 
     @Test
-    void whole_nodes_let_no_member_accept_below_its_promise() {
+    void no_member_accepts_a_ballot_lower_than_the_ballot_that_it_has_promised() {
         // Two coordinators, and an acceptor that waits for a large block when it promises the higher ballot.
         RingRuns.CONSISTENCY.pass(962);
     }
@@ -88,7 +88,7 @@ class RingSeedsTest {
     }
 
     @Test
-    void a_bypassed_member_is_excluded_if_only_a_member_other_than_the_coordinator_has_a_full_backlog() {
+    void bypassed_member_is_excluded_even_if_its_backlog_is_full_only_at_a_non_coordinator() {
         RingRuns.BYPASS_WORLD.pass(1841426707714108L);
     }
 
@@ -98,7 +98,7 @@ class RingSeedsTest {
     }
 
     @Test
-    void a_bypassed_member_continues_when_the_crashed_others_are_back() {
+    void bypassed_member_continues_when_the_crashed_members_have_restarted() {
         RingRuns.BYPASS_WORLD.pass(5928);
     }
 
@@ -121,13 +121,13 @@ class RingSeedsTest {
 
     @Test
     @Tag("full")
-    void bare_rings_pass_fresh_seeds() {
+    void ring_protocol_without_the_host_passes_fresh_seeds() {
         Seeds.fresh("BARE", 200).forEach(RingRuns.BARE::pass);
     }
 
     @Test
     @Tag("full")
-    void whole_nodes_pass_fresh_seeds() {
+    void complete_nodes_pass_fresh_seeds() {
         Seeds.fresh("WORLD", 50).forEach(RingRuns.WORLD::pass);
     }
 }

@@ -20,7 +20,7 @@ class SecurityChangesTest {
     @ParameterizedTest
     @Tag("full")
     @EnumSource(names = {"DISK_WINS", "FALLS_BACK"})
-    void a_planted_downgrade_is_caught(Flaw flaw) {
+    void checker_detects_a_planted_security_downgrade(Flaw flaw) {
         assertTrue(LongStream.range(0, 200).anyMatch(seed -> isCaught(seed, flaw)));
     }
 

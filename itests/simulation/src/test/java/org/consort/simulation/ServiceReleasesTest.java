@@ -19,7 +19,7 @@ class ServiceReleasesTest {
     private static final int MAX_SEEDS = 200;
 
     @FixedSeeds(200)
-    void acknowledged_results_stay_true(Seeds.Chunk seeds) {
+    void acknowledged_results_stay_valid_across_releases(Seeds.Chunk seeds) {
         Map<String, Integer> counts = new TreeMap<>();
         seeds.forEach(seed -> OperatorRun.runWithService(seed, ReleaseFlaw.NONE)
                 .forEach((situation, count) -> counts.merge(situation, count, Integer::sum)));
@@ -30,12 +30,12 @@ class ServiceReleasesTest {
     }
 
     @Test
-    void fresh_seeds() {
+    void releases_pass_fresh_seeds() {
         Seeds.fresh("ServiceReleasesTest", 15).forEach(seed -> OperatorRun.runWithService(seed, ReleaseFlaw.NONE));
     }
 
     @FixedSeeds(40)
-    void a_rule_that_is_no_part_of_the_release_changes_no_result_before_a_node_warns(Seeds.Chunk seeds) {
+    void node_warns_before_a_business_rule_outside_the_release_fingerprint_changes_a_result(Seeds.Chunk seeds) {
         seeds.forEach(seed -> {
             try {
                 OperatorRun.runWithService(seed, ReleaseFlaw.HIDDEN_RULE);
@@ -56,7 +56,7 @@ class ServiceReleasesTest {
         "UNCHECKED_REPLAY, True",
         "STALE_READS, True"
     })
-    void a_planted_flaw_is_caught(ReleaseFlaw flaw, String rule) {
+    void checker_detects_each_planted_bug(ReleaseFlaw flaw, String rule) {
         for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             try {
                 OperatorRun.runWithService(seed, flaw);

@@ -138,7 +138,7 @@ class SilentMemberTest {
 
     /** Their requests for the backlog are lost with their links. */
     @Test
-    void the_ring_does_not_wait_for_the_timeouts_of_mute_members_that_return() {
+    void ring_does_not_wait_for_timeouts_when_members_that_could_not_send_return() {
         assertEquals(
                 List.of(),
                 run(Stack.RING.plan.with(Stack.RING.saturated), Failure.MUTE, new Victims(5, Set.of(1, 4)), 97));
@@ -146,7 +146,7 @@ class SilentMemberTest {
 
     /** A write waits for the election, and then for the exclusion of the follower for which the log is full. */
     @Test
-    void a_new_leader_does_not_wait_long_for_a_follower_that_fell_silent_with_the_old_one() {
+    void new_leader_does_not_wait_long_for_a_follower_that_failed_together_with_the_old_leader() {
         assertEquals(
                 List.of(),
                 run(Stack.QUORUM.plan.with(Stack.QUORUM.saturated), Failure.DEAF, new Victims(5, Set.of(0, 1)), 5));
@@ -156,13 +156,13 @@ class SilentMemberTest {
     @ParameterizedTest
     @EnumSource(names = {"PAUSE", "DEAF"})
     @Tag("full")
-    void the_limit_also_holds_for_neighbours_in_a_larger_ring(Failure failure) {
+    void wait_limit_also_holds_when_two_neighbours_fail_in_a_larger_ring(Failure failure) {
         assertEquals(List.of(), run(Stack.RING.plan, failure, new Victims(9, Set.of(0, 1)), 4));
     }
 
     @ParameterizedTest
     @EnumSource
-    void the_test_notices_a_protocol_that_waits_too_long(Stack stack) {
+    void wait_limit_check_detects_a_protocol_that_waits_too_long(Stack stack) {
         ClusterSim.Plan slow = stack.plan.with(Map.of("response.timeout.ms", "450"));
 
         assertNotEquals(List.of(), run(slow, Failure.PAUSE, VICTIMS.get(0), 4));

@@ -26,7 +26,7 @@ class SlowNetworkTest {
     /** In milliseconds, one way. */
     @ParameterizedTest
     @ValueSource(longs = {20, 60, 100, 150})
-    void members_far_from_each_other_continue_without_a_dead_one(long delay) {
+    void members_with_high_latency_continue_after_one_member_dies(long delay) {
         NetworkConditions conditions = new NetworkConditions(delay * MILLI, (delay + 5) * MILLI, 0, 0, 1 << 20);
         for (ProtocolFactory protocol : List.of(new RingFactory(), new QuorumFactory())) {
             for (long seed = 1; seed <= Seeds.scaled(5); seed++) {

@@ -41,7 +41,7 @@ class StableLeaderTest {
 
     @ParameterizedTest
     @ValueSource(longs = {100, 300})
-    void distant_members_replace_a_leader_once(long roundTripMillis) {
+    void members_with_high_latency_need_only_one_election_to_replace_a_leader(long roundTripMillis) {
         long delay = roundTripMillis / 2 * MILLI;
         Schedule near = load(8_000, 100).faults(Schedule.at(3_000, new Fault.Pause("a", 1_500)));
         NetworkConditions far = new NetworkConditions(delay, delay + 10 * MILLI, 0, 0, 1 << 20);

@@ -51,7 +51,7 @@ class StackChangeTest {
     private static final ProtocolStack OTHER = new ProtocolStack("ring", Map.of("window.bytes", "9000"));
 
     @Test
-    void the_log_goes_on_in_a_new_epoch_at_every_member() {
+    void log_continues_in_a_new_epoch_at_every_member() {
         Schedule schedule = Schedule.quiet(1, 3).faults(Schedule.at(200, new Fault.ChangeStack("b", OTHER)));
         SimResult result = RingRuns.whole(schedule);
         result.orThrow("");
@@ -62,7 +62,7 @@ class StackChangeTest {
 
     /** At no level is a message lost on the way from one protocol to another while all members are alive. */
     @Test
-    void every_member_has_every_message_of_every_level_across_changes_of_the_protocol() {
+    void every_member_delivers_every_message_at_every_delivery_level_across_protocol_changes() {
         for (int seed = 1; seed <= Seeds.scaled(2); seed++) {
             Schedule schedule = Schedule.quiet(seed, 3).load(new Schedule.Load(3_000, 400, 100_000, 0.1));
             List<Schedule.Timed> changes = new ArrayList<>();
@@ -98,7 +98,7 @@ class StackChangeTest {
      * The second change names no transport. At some delays, it is requested before the migration and ordered after it.
      */
     @Test
-    void a_concurrent_change_of_the_protocol_does_not_undo_a_migration() {
+    void concurrent_protocol_change_does_not_undo_a_transport_migration() {
         String target = TransportMigrationSchedules.OTHER;
         ClusterSim.Plan plan =
                 new ClusterSim.Plan(List.of(new RingFactory()), List.of(), Map.of()).withExtraTransport(target);
@@ -119,7 +119,7 @@ class StackChangeTest {
     }
 
     @Test
-    void a_concurrent_change_of_one_setting_does_not_undo_that_of_another() {
+    void concurrent_change_of_one_setting_does_not_undo_the_change_of_another_setting() {
         ClusterSim.Plan plan = new ClusterSim.Plan(List.of(new RingFactory()), List.of(), Map.of());
         Schedule schedule = Schedule.quiet(5, 3).faults(Schedule.at(200, new Fault.ChangeStack("b", OTHER)));
         for (int delay = 1; delay < 20; delay++) {
@@ -148,12 +148,12 @@ class StackChangeTest {
     }
 
     @Test
-    void whole_nodes_pass_fixed_seeds_while_their_stack_is_changed() {
+    void complete_nodes_pass_fixed_seeds_while_their_stack_is_changed() {
         Seeds.fixed(100).forEach(RingRuns.STACKS::pass);
     }
 
     @Test
-    void whole_nodes_pass_fixed_seeds_while_they_move_from_one_transport_to_another() {
+    void complete_nodes_pass_fixed_seeds_while_they_migrate_between_transports() {
         Seeds.fixed(100).forEach(RingRuns.TRANSPORTS::pass);
     }
 
@@ -163,12 +163,12 @@ class StackChangeTest {
     }
 
     @Test
-    void a_node_that_opens_its_channel_again_bootstraps_no_second_group() {
+    void node_that_reopens_its_channel_does_not_bootstrap_a_second_group() {
         RingRuns.TRANSPORTS.pass(11);
     }
 
     @Test
-    void random_schedules_do_change_the_stack() {
+    void random_schedules_really_contain_stack_changes() {
         long most = LongStream.rangeClosed(1, 10)
                 .map(seed -> RingRuns.STACKS.run(seed).history().events().stream()
                         .filter(event -> event instanceof Event.Delivered)
@@ -237,7 +237,7 @@ class StackChangeTest {
         }
 
         @Test
-        void nothing_is_lost_or_doubled_under_load() {
+        void stack_changes_under_load_lose_or_duplicate_no_entries() {
             cluster.startAll("a", "b", "c");
             List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
             List<CompletableFuture<Outcome<StackChangeResult>>> changes = new ArrayList<>();
@@ -270,7 +270,7 @@ class StackChangeTest {
 
         @ParameterizedTest
         @ValueSource(ints = {0, 10, 20, 30, 40, 50, 60, 70, 80, 90})
-        void whose_consent_does_not_come_holds_the_others_up_for_a_moment_only(int afterHeartbeats) {
+        void missing_consent_of_one_member_delays_other_writes_only_briefly(int afterHeartbeats) {
             cluster.startAll("a", "b", "c");
             cluster.cut("c", "a");
             // The ring orders this entry only when it has bypassed c.
@@ -291,7 +291,7 @@ class StackChangeTest {
         }
 
         @Test
-        void listeners_hear_of_it_in_the_order_of_the_log() {
+        void listeners_are_notified_of_the_new_stack_and_its_epoch() {
             cluster.startAll("a", "b");
             List<String> heard = new ArrayList<>();
             cluster.group("b").listen(new GroupListener() {
@@ -308,7 +308,7 @@ class StackChangeTest {
         }
 
         @Test
-        void every_member_counts_the_pause_of_a_change_even_if_nobody_submits_anything() {
+        void every_member_records_the_pause_of_a_stack_change_even_without_submissions() {
             cluster.startAll("a", "b", "c");
             change("b", narrow());
             cluster.await(
@@ -320,7 +320,7 @@ class StackChangeTest {
         }
 
         @Test
-        void a_member_that_lacks_the_module_refuses_and_nothing_changes() {
+        void stack_change_is_refused_if_a_member_lacks_the_protocol() {
             cluster.start("a");
             cluster.extraProtocols = List.of(new Other("other", cluster.factory()));
             cluster.start("b");
@@ -336,7 +336,7 @@ class StackChangeTest {
         }
 
         @Test
-        void what_cannot_work_is_refused_where_it_is_asked_for() {
+        void invalid_stack_change_is_refused_by_the_requesting_member() {
             cluster.startAll("a");
             assertTrue(change("a", ProtocolStack.of("rink")).toString().contains("no protocol 'rink'"));
             assertTrue(change("a", cluster.stack().with("windw.bytes", "3"))
@@ -346,7 +346,7 @@ class StackChangeTest {
         }
 
         @Test
-        void a_view_with_a_member_more_is_asked_again() {
+        void new_stack_is_validated_again_if_a_node_joins_during_the_vote() {
             cluster.extraProtocols = List.of(new Other("other", cluster.factory()));
             cluster.startAll("a", "b");
             cluster.pause("b");
@@ -399,7 +399,7 @@ class StackChangeTest {
 
         @ParameterizedTest
         @ValueSource(strings = {"b", "c"})
-        void a_protocol_that_orders_nothing_any_more_is_reported_and_can_be_forced_out(String forcedAt) {
+        void protocol_that_stops_ordering_is_reported_and_can_be_replaced_by_force(String forcedAt) {
             cluster.extraProtocols = List.of(stallingAfter(30));
             cluster.startAll("a", "b", "c");
             assertInstanceOf(Outcome.Done.class, change("a", ProtocolStack.of("stalling")));
@@ -433,7 +433,7 @@ class StackChangeTest {
         }
 
         @Test
-        void who_is_in_no_view_is_told_so() {
+        void stack_change_at_a_node_that_has_not_joined_is_not_executed() {
             Group b = cluster.start("b");
             CompletableFuture<Outcome<StackChangeResult>> outcome =
                     Outcome.of(b.admin().changeStack(narrow()));
@@ -442,7 +442,7 @@ class StackChangeTest {
         }
 
         @Test
-        void machines_of_past_epochs_are_closed_once_all_have_left_them() {
+        void protocol_instances_of_past_epochs_are_closed_once_all_members_have_left_those_epochs() {
             cluster.startAll("a", "b", "c");
             assertInstanceOf(Outcome.Done.class, change("a", narrow()));
             awaitEpoch(2);

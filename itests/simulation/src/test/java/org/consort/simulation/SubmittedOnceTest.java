@@ -70,7 +70,7 @@ class SubmittedOnceTest extends Scenarios {
     }
 
     @Test
-    void the_ids_outlive_who_submitted_them_and_are_known_to_who_joins() {
+    void message_ids_are_remembered_after_the_submitter_dies_and_by_members_that_join_later() {
         cluster.startAll("a", "b");
         Receipt first = submit("b", "hello", "order-1");
         cluster.start("c");
@@ -85,7 +85,7 @@ class SubmittedOnceTest extends Scenarios {
     }
 
     @Test
-    void large_messages_and_empty_ones_are_delivered_once_too() {
+    void large_and_empty_messages_with_an_id_are_delivered_once() {
         cluster.startAll("a", "b", "c");
         List<Message> heard = receivedBy("c");
         String large = "x".repeat(300_000);
@@ -97,7 +97,7 @@ class SubmittedOnceTest extends Scenarios {
     }
 
     @Test
-    void without_an_id_each_submission_is_a_message_of_its_own() {
+    void submissions_without_an_id_are_not_deduplicated() {
         cluster.startAll("a", "b", "c");
         List<Message> heard = receivedBy("c");
         for (int i = 0; i < 2; i++) {
@@ -111,7 +111,7 @@ class SubmittedOnceTest extends Scenarios {
     }
 
     @Test
-    void an_id_that_is_none_is_refused() {
+    void malformed_or_empty_message_id_is_rejected() {
         cluster.startAll("a");
         assertThrows(
                 IllegalArgumentException.class,

@@ -53,7 +53,7 @@ class SuspendTest {
     }
 
     @Test
-    void the_state_of_an_earlier_process_is_not_served() {
+    void state_suspended_by_an_earlier_process_is_not_served_after_a_restart() {
         suspend(c, FOREVER, settings);
         c.kill(false);
         write(a, "new");
@@ -92,7 +92,7 @@ class SuspendTest {
     }
 
     @Test
-    void the_state_outlasts_broken_disks() throws IOException {
+    void suspended_state_survives_even_if_all_disks_are_broken() throws IOException {
         for (SimMachine machine : List.of(a, b, c)) {
             machine.breakDisk(true);
             block(machine);

@@ -35,7 +35,7 @@ class TransportBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void a_member_is_there_again_as_the_same_after_more_than_the_timeout_of_suspicion() {
+    void member_keeps_its_incarnation_if_the_transport_update_exceeds_the_suspicion_timeout() {
         cluster.startAll("a", "b", "c");
         List<MemberId> selves =
                 List.of(cluster.group("a").self(), cluster.group("b").self());
@@ -83,7 +83,7 @@ class TransportBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void a_transport_that_stays_away_makes_its_node_leave_and_rejoin_when_it_is_back() {
+    void node_leaves_if_its_transport_is_missing_for_too_long_and_rejoins_when_it_is_installed() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
         cluster.startAll("a", "b", "c");
         MemberId before = cluster.group("b").self();
@@ -129,7 +129,7 @@ class TransportBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void one_of_two_that_stayed_away_for_too_long_can_come_back() {
+    void member_of_a_group_of_two_rejoins_after_its_transport_was_missing_for_too_long() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
         cluster.startAll("a", "b");
         assertTrue(take("b"));
@@ -141,7 +141,7 @@ class TransportBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void who_can_not_tell_everybody_that_it_closes_its_port_ends_its_incarnation_first() {
+    void member_that_cannot_notify_all_members_before_closing_its_port_ends_its_incarnation_first() {
         cluster.startAll("a", "b", "c");
         MemberId before = cluster.group("b").self();
         cluster.cutBoth("b", "c");
@@ -157,7 +157,7 @@ class TransportBundleUpdateTest extends Scenarios {
 
     /** Found in containers with the fourth update in a second: it gave up when the timeout of the first one expired. */
     @Test
-    void a_node_without_its_last_transport_asks_the_group_on_the_transport_of_the_seeds() {
+    void node_that_lost_the_groups_transport_looks_for_the_group_on_the_transport_of_its_seeds() {
         cluster.transports = List.of("sim", "other");
         cluster.startAll("a", "b", "c");
         moveTo("other");
@@ -182,7 +182,7 @@ class TransportBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void the_timeout_of_an_earlier_update_does_not_end_a_later_one() {
+    void timeout_of_an_earlier_update_does_not_abort_a_later_update() {
         cluster.startAll("a", "b", "c");
         MemberId before = cluster.group("b").self();
         assertTrue(take("b"));

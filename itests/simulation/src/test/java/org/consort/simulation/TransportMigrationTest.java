@@ -57,7 +57,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void the_group_moves_and_its_members_are_met_elsewhere() {
+    void group_migrates_to_the_new_transport_and_its_view_has_the_new_addresses() {
         cluster.startAll("a", "b", "c");
         assertInstanceOf(Outcome.Done.class, change("b", over("other")));
         awaitOver("other", "a", "b", "c");
@@ -74,7 +74,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void the_first_seed_does_not_keep_dialling_itself_after_a_move() {
+    void first_seed_does_not_keep_connecting_to_itself_after_a_migration() {
         cluster.startAll("a", "b", "c");
         assertInstanceOf(Outcome.Done.class, change("b", over("other")));
         awaitOver("other", "a", "b", "c");
@@ -98,7 +98,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void nothing_is_lost_or_doubled_under_load_when_it_moves_there_and_back() {
+    void migrating_back_and_forth_under_load_loses_or_duplicates_no_entries() {
         cluster.startAll("a", "b", "c");
         List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
         List<CompletableFuture<Outcome<StackChangeResult>>> changes = new ArrayList<>();
@@ -127,7 +127,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_lacks_the_transport_refuses_and_nothing_changes() {
+    void migration_is_refused_if_a_member_lacks_the_transport() {
         cluster.start("a");
         cluster.start("b");
         cluster.transports = List.of("sim");
@@ -142,7 +142,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_cannot_link_refuses_and_says_which_link_is_missing() {
+    void migration_is_refused_and_names_the_missing_link_if_a_member_cannot_connect() {
         cluster.startAll("a", "b", "c");
         cluster.cutTransport("other", "b", "c");
         Outcome.NotExecuted<?> refused = assertInstanceOf(Outcome.NotExecuted.class, change("a", over("other")));
@@ -175,7 +175,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void where_a_member_is_slow_links_have_more_time() {
+    void migration_waits_longer_for_links_if_a_member_is_slow() {
         cluster.startAll("a", "b", "c");
         runSlowly("c", 4);
         cluster.cutTransport("other", "b", "c");
@@ -189,7 +189,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void time_in_which_all_were_held_up_is_no_time_in_which_links_were_missing() {
+    void pause_of_all_members_does_not_count_towards_the_migrations_link_timeout() {
         cluster.startAll("a", "b", "c");
         cluster.cutTransport("other", "b", "c");
         CompletableFuture<Outcome<StackChangeResult>> change =
@@ -204,7 +204,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void what_happens_on_the_old_transport_after_the_move_proves_nothing() {
+    void closing_the_old_transport_after_a_migration_is_not_taken_as_a_crash() {
         cluster.startAll("a", "b", "c");
         change("a", over("other"));
         awaitOver("other", "a", "b", "c");
@@ -216,7 +216,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void a_crash_shows_on_the_new_transport() {
+    void crash_is_detected_quickly_on_the_new_transport() {
         cluster.startAll("a", "b", "c");
         change("a", over("other"));
         awaitOver("other", "a", "b", "c");
@@ -228,7 +228,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_dies_in_the_middle_of_the_move_is_removed() {
+    void member_that_dies_during_the_migration_is_removed() {
         cluster.startAll("a", "b", "c");
         CompletableFuture<Outcome<StackChangeResult>> change =
                 Outcome.of(cluster.group("a").admin().changeStack(over("other")));
@@ -241,7 +241,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void a_joiner_that_looks_on_the_old_transport_adopts_the_new_one() {
+    void joiner_that_connects_on_the_old_transport_adopts_the_new_transport() {
         cluster.startAll("a", "b");
         change("a", over("other"));
         awaitOver("other", "a", "b");
@@ -253,7 +253,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void a_joiner_that_is_configured_for_another_transport_adopts_that_of_the_group() {
+    void joiner_configured_with_another_transport_adopts_the_groups_transport() {
         cluster.startAll("a", "b");
         cluster.settings = cluster.settings.seeds("sim@sim-a", "sim@sim-b").transport("other");
         Group c = cluster.start("c");
@@ -275,7 +275,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void a_joiner_that_comes_in_the_middle_of_the_move_gets_in() {
+    void node_that_joins_during_the_migration_is_admitted() {
         cluster.startAll("a", "b");
         CompletableFuture<Outcome<StackChangeResult>> change =
                 Outcome.of(cluster.group("a").admin().changeStack(over("other")));
@@ -286,7 +286,7 @@ class TransportMigrationTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_was_cut_off_before_the_move_learns_of_it_and_comes_back() {
+    void member_partitioned_before_the_migration_rejoins_on_the_new_transport() {
         cluster.startAll("a", "b", "c");
         for (String other : List.of("a", "b")) {
             cluster.cutBoth("c", other);

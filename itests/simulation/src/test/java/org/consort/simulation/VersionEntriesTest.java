@@ -27,7 +27,7 @@ class VersionEntriesTest extends Scenarios {
     }
 
     @Test
-    void garbage_and_false_claims_stop_nobody() {
+    void malformed_or_false_version_entries_stop_no_member_and_raise_no_level() {
         cluster.startAll("a", "b");
         submit(new ByteWriter(), Delivery.ATOMIC);
         submit(new ByteWriter().putByte(1).putInt(1).putText("host/-1.x"), Delivery.ATOMIC);
@@ -37,7 +37,7 @@ class VersionEntriesTest extends Scenarios {
     }
 
     @Test
-    void a_request_counts_only_in_the_log_in_its_view_and_from_an_operator() {
+    void raise_request_takes_effect_only_if_it_is_ordered_in_its_own_view_and_sent_by_an_operator() {
         cluster.startAll("a");
         ByteWriter stale = VersionLevels.raiseEntry(cluster.group("a").view());
         cluster.start("b");
@@ -58,7 +58,7 @@ class VersionEntriesTest extends Scenarios {
     }
 
     @Test
-    void an_old_joiner_is_refused_before_it_gets_the_state() {
+    void joiner_with_an_outdated_model_version_is_refused_before_the_state_transfer() {
         cluster.startAll("a", "b");
         upgrade();
         raise("a");

@@ -46,7 +46,7 @@ class VersionLevelsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void upgrades_and_rollbacks_race_with_the_operator(long seed) {
+    void states_stay_equal_while_upgrades_and_rollbacks_race_with_version_raises(long seed) {
         random(seed, Flaw.NONE).run();
     }
 
@@ -54,7 +54,7 @@ class VersionLevelsTest {
     @EnumSource(
             names = {"NONE", "EARLY_START"},
             mode = EnumSource.Mode.EXCLUDE)
-    void a_planted_bug_is_found(Flaw flaw) {
+    void checker_detects_each_planted_versioning_bug(Flaw flaw) {
         String found = assertThrows(AssertionError.class, random(1, flaw)::run).getMessage();
         assertTrue(found.contains("the states differ"), found);
     }
@@ -84,7 +84,7 @@ class VersionLevelsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void the_level_waits_for_all_voters_and_then_keeps_old_nodes_out(long seed) {
+    void level_rises_only_when_all_voters_support_it_and_then_keeps_outdated_nodes_out(long seed) {
         new Scenario(seed, 0, Flaw.NONE)
                 .update("a", 1)
                 .restart("b", 1)
@@ -120,7 +120,7 @@ class VersionLevelsTest {
     }
 
     @Test
-    void a_model_that_is_replaced_while_the_level_rises_follows_it_or_stops() {
+    void model_replaced_during_a_version_raise_adopts_the_new_level_or_stops_if_it_is_too_old() {
         new Scenario(1, 0, Flaw.NONE)
                 .restartAll(1)
                 .remove("b")
@@ -138,7 +138,7 @@ class VersionLevelsTest {
     }
 
     @Test
-    void a_model_that_is_added_to_a_stopped_group_waits_until_all_have_it() {
+    void model_added_to_a_stopped_group_is_enabled_only_when_all_members_have_it() {
         new Scenario(1, ABSENT, Flaw.NONE)
                 .restart("a", 0)
                 .restart("b", 0)
@@ -168,12 +168,12 @@ class VersionLevelsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_model_is_added_while_nodes_crash_and_bundles_come_and_go(long seed) {
+    void model_can_be_added_while_nodes_crash_and_bundles_are_installed_and_uninstalled(long seed) {
         addition(seed, Flaw.NONE).run();
     }
 
     @Test
-    void a_model_that_starts_when_it_is_installed_is_found() {
+    void checker_detects_an_added_model_that_starts_as_soon_as_it_is_installed() {
         String found = assertThrows(AssertionError.class, addition(1, Flaw.EARLY_START)::run)
                 .getMessage();
         assertTrue(found.contains("the states differ"), found);

@@ -43,7 +43,7 @@ class AcknowledgedSurvivesTest {
     }
 
     @Test
-    void a_view_of_one_that_leaves_out_living_members_excuses_nothing() {
+    void single_member_view_that_omits_live_members_does_not_excuse_a_loss() {
         History history = history(false, new Event.Installed(A, view(1, 2, A), 2), crash(A));
 
         assertFalse(AcknowledgedSurvives.permitsLoss(history));

@@ -16,7 +16,7 @@ class CallsExactlyOnceTest {
     private final CallsExactlyOnce calls = new CallsExactlyOnce();
 
     @BeforeEach
-    void record_a_good_history() {
+    void record_a_correct_history() {
         List.of("a", "b", "c", "d").forEach(calls::called);
         calls.acknowledged("a", new CallsExactlyOnce.Told("one", 1, "a"), 10);
         calls.unknown("b");
@@ -33,7 +33,7 @@ class CallsExactlyOnceTest {
     }
 
     @Test
-    void a_copy_that_differs_is_caught() {
+    void replica_with_a_diverged_call_history_is_caught() {
         calls.holds("z", "one", List.of("a", "d"));
         caught("diverged");
     }
@@ -45,20 +45,20 @@ class CallsExactlyOnceTest {
     }
 
     @Test
-    void a_call_that_was_executed_though_it_was_not_is_caught() {
+    void executed_call_that_was_reported_as_not_executed_is_caught() {
         calls.read("x", "one", List.of("a", "b", "d", "c"), 30);
         caught("executed");
     }
 
     @Test
-    void a_result_that_is_not_of_this_history_is_caught() {
+    void result_that_claims_the_position_of_another_call_is_caught() {
         calls.called("e");
         calls.acknowledged("e", new CallsExactlyOnce.Told("one", 2, "e"), 25);
         caught("misplaced");
     }
 
     @Test
-    void a_result_of_an_execution_that_does_not_count_is_caught() {
+    void result_from_a_discarded_execution_is_caught() {
         calls.called("e");
         calls.acknowledged("e", new CallsExactlyOnce.Told("one", 4, "e@x"), 35);
         calls.read("x", "one", List.of("a", "b", "d", "e@y"), 34);
@@ -73,7 +73,7 @@ class CallsExactlyOnceTest {
     }
 
     @Test
-    void what_was_bootstrapped_anew_has_a_history_of_its_own() {
+    void newly_bootstrapped_service_is_checked_as_a_separate_history() {
         calls.called("e");
         calls.acknowledged("e", new CallsExactlyOnce.Told("two", 1, "e"), 40);
         calls.read("x", "two", List.of("e"), 50);
@@ -82,7 +82,7 @@ class CallsExactlyOnceTest {
     }
 
     @Test
-    void no_call_ends_twice() {
+    void recording_a_second_outcome_for_a_call_is_rejected() {
         assertThrows(IllegalStateException.class, () -> calls.unknown("a"));
     }
 }

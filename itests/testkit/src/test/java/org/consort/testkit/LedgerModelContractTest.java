@@ -47,14 +47,13 @@ class LedgerModelContractTest extends AbstractionContract {
     }
 
     @Test
-    void a_model_that_keeps_borrowed_bytes_is_caught() {
-        assertThrows(IllegalStateException.class, with(Bug.KEEPS_BORROWED)::what_was_borrowed_is_not_kept);
+    void model_that_retains_a_borrowed_buffer_is_caught() {
+        assertThrows(IllegalStateException.class, with(Bug.KEEPS_BORROWED)::machine_does_not_keep_borrowed_buffers);
     }
 
     @Test
-    void a_model_that_keeps_the_state_of_an_incarnation_is_caught() {
-        assertThrows(
-                AssertionError.class, with(Bug.KEEPS_STATE)::a_later_incarnation_begins_in_the_state_before_any_entry);
+    void model_that_retains_the_state_of_an_earlier_incarnation_is_caught() {
+        assertThrows(AssertionError.class, with(Bug.KEEPS_STATE)::later_incarnation_starts_from_the_initial_state);
     }
 
     private static LedgerModelContractTest with(Bug bug) {

@@ -18,7 +18,7 @@ class MajorityContinuesTest {
     private final History history = new History(new History.Rules(true, false, false, true));
 
     @Test
-    void half_of_a_view_does_not_continue_without_the_other_half() {
+    void half_of_a_view_that_continues_without_the_live_other_half_is_caught() {
         begin("abcd");
         install(2, "ab");
 
@@ -26,7 +26,7 @@ class MajorityContinuesTest {
     }
 
     @Test
-    void members_that_died_left_or_stopped_are_not_missing() {
+    void members_that_crashed_left_or_stopped_do_not_count_against_the_majority() {
         begin("abcd");
         history.add(new Event.Ended(id('c'), Event.How.CRASHED));
         install(2, "abd");
@@ -39,7 +39,7 @@ class MajorityContinuesTest {
     }
 
     @Test
-    void a_member_that_stopped_and_adopted_a_state_again_is_missing() {
+    void stopped_member_that_adopted_a_state_again_counts_against_the_majority() {
         begin("ab");
         history.add(new Event.Stopped(id('b')));
         history.add(new Event.Adopted(id('b'), 1, 1));
@@ -49,7 +49,7 @@ class MajorityContinuesTest {
     }
 
     @Test
-    void newcomers_do_not_outnumber_those_that_have_the_state() {
+    void view_in_which_joiners_outnumber_the_existing_members_is_caught() {
         begin("a");
         install(2, "ab");
         assertCaught(false);

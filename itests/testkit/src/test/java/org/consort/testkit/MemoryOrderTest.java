@@ -18,14 +18,14 @@ class MemoryOrderTest {
     private final MemoryOrder order = new MemoryOrder();
 
     @BeforeEach
-    void three_entries() {
+    void record_three_writes() {
         order.wrote(10, Map.of("x", 1L, "y", 1L));
         order.wrote(20, Map.of("x", 2L));
         order.wrote(30, Map.of("y", 3L));
     }
 
     @Test
-    void readers_who_lag_in_different_ways_are_fine() {
+    void readers_that_lag_by_different_amounts_are_accepted() {
         read("a", "x", 0);
         read("a", "y", 1);
         read("a", "x", 1);
@@ -38,21 +38,21 @@ class MemoryOrderTest {
     }
 
     @Test
-    void who_sees_an_older_value_after_a_newer_one_is_caught() {
+    void reading_an_older_value_after_a_newer_value_is_caught() {
         read("a", "x", 2);
         read("a", "x", 1);
         caught("went back in time");
     }
 
     @Test
-    void who_sees_a_part_of_an_entry_is_caught() {
+    void reading_only_part_of_the_writes_of_an_entry_is_caught() {
         read("a", "x", 1);
         read("a", "y", 0);
         caught("saw a partial write");
     }
 
     @Test
-    void two_who_see_writes_in_different_orders_are_caught() {
+    void two_readers_that_see_writes_in_different_orders_are_caught() {
         read("a", "x", 2);
         read("a", "y", 1);
         assertEquals(Optional.empty(), order.violation());
@@ -62,13 +62,13 @@ class MemoryOrderTest {
     }
 
     @Test
-    void what_nobody_wrote_is_caught() {
+    void reading_a_value_that_was_never_written_is_caught() {
         read("a", "x", 7);
         caught("went back in time or saw a partial write");
     }
 
     @Test
-    void a_session_sees_its_own_write_or_what_came_behind_it() {
+    void session_must_read_its_own_write_or_a_later_write() {
         order.read("a", "x", 1, Optional.of(1L));
         read("a", "y", 0);
         order.read("a", "x", 2, Optional.of(1L));
@@ -78,26 +78,26 @@ class MemoryOrderTest {
     }
 
     @Test
-    void a_session_that_does_not_see_what_it_holds_is_caught() {
+    void session_that_does_not_read_its_own_unreleased_write_is_caught() {
         order.read("a", "x", 0, Optional.of(9L));
         caught("its own write");
     }
 
     @Test
-    void a_session_that_was_told_of_an_entry_sees_it() {
+    void reading_a_value_older_than_an_index_that_the_session_has_observed_is_caught() {
         order.observedIndex("a", 20);
         read("a", "x", 1);
         caught("went back in time");
     }
 
     @Test
-    void two_members_that_hear_of_different_entries_at_one_place_are_caught() {
+    void different_writes_reported_for_the_same_log_index_are_caught() {
         order.wrote(20, Map.of("x", 5L));
         caught("two values");
     }
 
     @Test
-    void operations_in_the_order_of_the_log_and_of_time_are_fine() {
+    void operations_consistent_with_log_order_and_real_time_order_are_accepted() {
         order.ordered(add(1, 4, 2));
         order.ordered(look(2, 5, 20, 2));
         order.ordered(look(6, 7, 40, 12));
@@ -105,20 +105,20 @@ class MemoryOrderTest {
     }
 
     @Test
-    void an_operation_that_reads_what_is_not_before_it_is_caught() {
+    void atomic_operation_that_does_not_read_the_latest_preceding_write_is_caught() {
         order.ordered(add(1, 2, 1));
         caught("is ordered before it");
     }
 
     @Test
-    void an_exchange_that_says_it_failed_and_wrote_is_caught() {
+    void exchange_that_reports_failure_but_wrote_a_value_is_caught() {
         order.wrote(40, Map.of("x", 12L));
         order.ordered(new Operation("exchanges", 1, 2, 40, true, Map.of("x", 2L), Map.of()));
         caught("nevertheless");
     }
 
     @Test
-    void a_read_that_misses_what_was_acknowledged_before_its_call_is_caught() {
+    void read_that_misses_a_write_acknowledged_before_the_read_started_is_caught() {
         order.ordered(add(1, 2, 2));
         order.ordered(look(3, 4, 30, 2));
         caught("had completed, but is ordered before it");

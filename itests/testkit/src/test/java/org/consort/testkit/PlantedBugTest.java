@@ -43,7 +43,7 @@ class PlantedBugTest {
     }
 
     @Test
-    void gap_freeness_catches_an_index_left_out() {
+    void gap_freeness_catches_a_skipped_index() {
         catches(new GapFreeness(), Bug.SKIPS_AN_INDEX);
     }
 
@@ -53,12 +53,12 @@ class PlantedBugTest {
     }
 
     @Test
-    void uniformity_catches_a_view_installed_without_the_cut() {
+    void uniformity_catches_a_view_installed_before_the_messages_of_the_old_view_are_delivered() {
         catches(new Uniformity(), Bug.FORGETS_THE_CUT);
     }
 
     @Test
-    void fifo_catches_blocks_that_overtake() {
+    void fifo_catches_blocks_of_one_sender_that_are_reordered() {
         catches(new FifoPerSender(), Bug.OVERTAKES);
     }
 
@@ -78,12 +78,12 @@ class PlantedBugTest {
     }
 
     @Test
-    void self_inclusion_catches_a_member_that_stays_though_it_is_out() {
+    void self_inclusion_catches_a_member_that_installs_a_view_that_excludes_it() {
         catches(new SelfInclusion(), Bug.STAYS);
     }
 
     @Test
-    void agreed_predecessor_view_catches_a_member_that_miscounts() {
+    void agreed_predecessor_view_catches_a_member_that_numbers_views_wrongly() {
         catches(new AgreedPredecessorView(), Bug.MISCOUNTS_VIEWS);
     }
 
@@ -98,20 +98,20 @@ class PlantedBugTest {
     }
 
     @Test
-    void the_ledger_catches_a_slab_that_is_never_released() {
+    void slab_tracking_catches_a_slab_that_is_never_released() {
         String violation = firstFailure(Bug.LEAKS, Property.all().get(0)).orElseThrow();
         assertTrue(violation.contains("leak"), violation);
     }
 
     @Test
-    void the_ledger_catches_a_slab_used_after_its_release() {
+    void slab_tracking_catches_a_slab_used_after_its_release() {
         String violation =
                 firstFailure(Bug.DOES_NOT_RETAIN, Property.all().get(0)).orElseThrow();
         assertTrue(violation.contains("after its last holder released it"), violation);
     }
 
     @Test
-    void a_machine_that_wakes_without_end_is_caught() {
+    void protocol_that_requests_wakeups_endlessly_is_reported_as_a_livelock() {
         SimResult result = ProtocolSim.runOnce(new SequencerFactory(Bug.SPINS), Schedule.quiet(1, 1), Trace.none());
         assertTrue(
                 result.violation().orElse("").contains("probably a livelock"),
@@ -131,7 +131,7 @@ class PlantedBugTest {
     }
 
     @Test
-    void a_group_that_forgets_what_only_dead_members_knew_is_excused_but_a_split_brain_is_not() {
+    void losing_entries_that_only_crashed_members_had_is_not_a_violation() {
         ProtocolSim sim = new ProtocolSim(new SequencerFactory(Bug.NONE), Schedule.quiet(3, 3), Trace.none());
         sim.start();
         until(sim, 100);

@@ -30,14 +30,14 @@ class PlantedHistoryTest {
     private History good = new History(new History.Rules(true, false));
 
     @BeforeEach
-    void record_a_good_run_with_a_joiner() {
+    void record_a_correct_run_with_a_joiner() {
         Schedule schedule = Schedule.quiet(4, 3).faults(Schedule.at(100, new Fault.Join("d")));
         good = ProtocolSim.run(new SequencerFactory(Bug.NONE), schedule).history();
         assertEquals(Optional.empty(), Property.firstViolation(good));
     }
 
     @Test
-    void transfer_equals_replay_catches_a_joiner_with_another_state() {
+    void transfer_equals_replay_catches_a_joiner_with_a_wrong_state() {
         caught(
                 new TransferEqualsReplay(),
                 event -> event instanceof Event.Adopted a && a.at().name().equals("d")
@@ -56,7 +56,7 @@ class PlantedHistoryTest {
     }
 
     @Test
-    void exactly_once_catches_a_submission_that_two_epochs_have() {
+    void exactly_once_catches_a_submission_delivered_in_two_epochs() {
         caught(
                 new ExactlyOnceAcrossEpochs(),
                 event -> event instanceof Event.Delivered d && d.at().name().equals("b")
@@ -81,7 +81,7 @@ class PlantedHistoryTest {
     }
 
     @Test
-    void outcome_truth_catches_a_submission_settled_twice() {
+    void outcome_truth_catches_a_submission_with_two_outcomes() {
         good.add(new Event.Settled(first().at(), first().tag(), new Outcome.Unknown<>("left")));
         assertEquals(Optional.empty(), new OutcomeTruth().violation(good));
         good.add(new Event.Settled(first().at(), first().tag(), new Outcome.Unknown<>("left")));
@@ -89,7 +89,7 @@ class PlantedHistoryTest {
     }
 
     @Test
-    void liveness_catches_a_member_that_does_not_come_to_rest() {
+    void liveness_catches_a_member_that_has_not_settled_at_the_end_of_the_run() {
         caught(
                 new Liveness(),
                 event -> event instanceof Event.FinalState s
@@ -98,7 +98,7 @@ class PlantedHistoryTest {
     }
 
     @Test
-    void what_came_before_a_new_timeline_is_checked_by_the_strict_rules() {
+    void events_before_a_new_timeline_are_still_checked_by_the_strict_rules() {
         Event.Delivered last = good.all(Event.Delivered.class).get(9);
         good.add(new Event.Settled(last.at(), last.tag(), acknowledged(last.index() + 1)));
         View view = good.all(Event.Installed.class).get(0).view();
@@ -117,7 +117,7 @@ class PlantedHistoryTest {
 
     /** So a part of a run may be checked by itself. */
     @Test
-    void a_good_run_is_good_at_each_moment() {
+    void prefixes_of_a_correct_history_have_no_violations() {
         History part = new History(good.rules());
         for (Event event : good.events()) {
             part.add(event);

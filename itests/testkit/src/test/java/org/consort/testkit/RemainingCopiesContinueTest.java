@@ -22,7 +22,7 @@ class RemainingCopiesContinueTest {
     private final History history = new History(new History.Rules(true, false));
 
     @Test
-    void half_of_the_view_may_continue_when_the_rest_has_ended() {
+    void half_of_the_view_may_be_forced_to_continue_when_the_other_half_has_crashed() {
         install('a', TIMELINE, 1, "abcd");
         install('b', TIMELINE, 1, "abcd");
         crash("cd");
@@ -32,7 +32,7 @@ class RemainingCopiesContinueTest {
     }
 
     @Test
-    void a_group_of_which_nobody_has_ended_has_to_continue_without_this() {
+    void forcing_a_new_timeline_although_no_member_has_crashed_is_caught() {
         install('a', TIMELINE, 1, "abc");
         install('b', TIMELINE, 1, "abc");
         force('a', 2);
@@ -41,7 +41,7 @@ class RemainingCopiesContinueTest {
     }
 
     @Test
-    void if_a_majority_is_alive_nothing_that_was_delivered_is_lost() {
+    void losing_a_delivered_entry_while_a_majority_is_alive_is_caught() {
         install('a', TIMELINE, 1, "abc");
         install('b', TIMELINE, 1, "abc");
         deliver('c', 4);
@@ -55,7 +55,7 @@ class RemainingCopiesContinueTest {
     }
 
     @Test
-    void nobody_who_is_alive_is_in_a_later_view() {
+    void forcing_a_member_while_a_live_member_has_a_later_view_is_caught() {
         install('a', TIMELINE, 1, "abcde");
         install('b', TIMELINE, 2, "bcde");
         crash("cde");
@@ -65,7 +65,7 @@ class RemainingCopiesContinueTest {
     }
 
     @Test
-    void views_that_only_the_forced_member_has_may_not_have_been_decided() {
+    void views_that_only_the_forced_member_installed_are_tolerated_as_possibly_undecided() {
         install('b', TIMELINE, 1, "abcd");
         install('a', TIMELINE, 1, "abcd");
         crash("cd");
@@ -76,7 +76,7 @@ class RemainingCopiesContinueTest {
     }
 
     @Test
-    void another_member_may_be_in_a_view_that_the_forced_member_held_undelivered() {
+    void live_member_may_have_installed_a_view_that_the_forced_member_had_received_but_not_delivered() {
         install('a', TIMELINE, 1, "abcde");
         install('b', TIMELINE, 2, "abcd");
         crash("cde");
@@ -87,7 +87,7 @@ class RemainingCopiesContinueTest {
     }
 
     @Test
-    void a_new_timeline_that_no_member_begins_alone_is_checked_at_its_first_view() {
+    void new_timeline_that_starts_with_several_members_is_checked_at_its_first_view() {
         install('a', TIMELINE, 1, "abcde");
         install('b', TIMELINE, 2, "abcd");
         crash("cde");

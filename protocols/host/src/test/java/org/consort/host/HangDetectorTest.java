@@ -42,13 +42,13 @@ class HangDetectorTest {
     }
 
     @Test
-    void a_slow_model_is_not_the_fault_of_the_protocol() {
+    void time_spent_in_a_slow_model_is_not_reported_as_a_protocol_hang() {
         host = () -> assertEquals(State.ACTIVE, sample(5));
         inProtocol(context -> context.install(null));
     }
 
     @Test
-    void a_long_call_that_delivers_is_no_hang() {
+    void long_protocol_call_that_keeps_delivering_is_not_a_hang() {
         inProtocol(context -> {
             for (int index = 0; index < 5; index++) {
                 context.deliver(null, index);
@@ -58,7 +58,7 @@ class HangDetectorTest {
     }
 
     @Test
-    void an_endless_loop_that_sends_is_a_hang() {
+    void endless_loop_that_only_sends_frames_is_a_hang() {
         host = () -> sample(1);
         inProtocol(context -> {
             for (int i = 0; i < 4; i++) {
@@ -70,7 +70,7 @@ class HangDetectorTest {
 
     @Test
     @Timeout(60)
-    void an_abandoned_thread_never_reaches_the_host_again() {
+    void abandoned_thread_can_never_call_the_host_again() {
         CompletableFuture<Void> hangs = new CompletableFuture<>();
         CompletableFuture<Void> wakes = new CompletableFuture<>();
         CompletableFuture<Void> reached = new CompletableFuture<>();

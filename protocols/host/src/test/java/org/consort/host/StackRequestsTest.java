@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class StackRequestsTest {
 
     @Test
-    void a_group_that_was_left_refuses_at_once_since_it_has_no_callbacks_any_more() {
+    void stack_change_after_leaving_the_group_is_rejected_immediately_without_a_callback() {
         StackRequests requests = new StackRequests(() -> "left by its own wish", task -> {}, CompletableFuture::new);
         Outcome<StackChangeResult> outcome = requests.ask(ProtocolStack.of("ring"), () -> null, (local, open) -> {})
                 .getNow(new Outcome.Unknown<>("nothing"));
@@ -22,7 +22,7 @@ class StackRequestsTest {
 
     /** On the member's thread, such a stack would end the member. */
     @Test
-    void a_stack_that_is_too_long_is_refused_before_the_member_hears_of_it() {
+    void oversized_stack_description_is_rejected_before_it_reaches_the_member() {
         StackRequests requests = new StackRequests(() -> "", task -> {}, CompletableFuture::new);
         ProtocolStack wanted = ProtocolStack.of("ring").with("name", "x".repeat(1 << 20));
         Outcome<StackChangeResult> outcome =

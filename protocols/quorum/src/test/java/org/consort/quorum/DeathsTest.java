@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class DeathsTest {
 
     @Test
-    void proof_of_the_leaders_death_starts_a_rehearsal_at_once() {
+    void proof_that_the_leader_has_crashed_starts_an_election_immediately() {
         Cluster cluster = new Cluster(3, Map.of());
         cluster.crash("a");
         cluster.settle();
@@ -22,7 +22,7 @@ class DeathsTest {
     }
 
     @Test
-    void a_block_that_the_dead_leader_had_copied_is_not_delivered_twice() {
+    void block_that_the_crashed_leader_had_replicated_is_not_delivered_twice() {
         Cluster cluster = new Cluster(3, Map.of());
         cluster.lose(sent -> sent.from().equals("a") && sent.to().equals("c"));
         cluster.at("c").submit(1, 100);
@@ -39,7 +39,7 @@ class DeathsTest {
     }
 
     @Test
-    void of_two_the_one_that_is_left_goes_on_when_the_other_is_proven_dead() {
+    void survivor_of_two_members_continues_only_once_the_other_is_proven_dead() {
         Cluster cluster = new Cluster(2, Map.of());
         cluster.at("b").submit(1, 100);
         cluster.settle();
@@ -59,7 +59,7 @@ class DeathsTest {
     }
 
     @Test
-    void half_of_four_go_on_when_the_others_are_proven_dead_and_two_of_five_do_not() {
+    void two_of_four_members_continue_if_the_rest_are_proven_dead_but_two_of_five_do_not() {
         for (int members : new int[] {4, 5}) {
             Cluster cluster = new Cluster(members, Map.of());
             cluster.crash("a");
@@ -76,7 +76,7 @@ class DeathsTest {
 
     /** So b can't know whether c has voted with a on what followed. */
     @Test
-    void half_is_not_enough_if_it_does_not_know_whether_a_joiner_was_admitted() {
+    void half_of_the_voters_cannot_continue_if_it_is_unknown_whether_a_joiner_was_admitted() {
         for (boolean isJoinerAlive : new boolean[] {true, false}) {
             Cluster cluster = new Cluster(2, Map.of());
             String before = cluster.at("b").lastEntry();
@@ -104,7 +104,7 @@ class DeathsTest {
 
     /** It was admitted, but has not heard from the leader since. */
     @Test
-    void a_joiner_elects_the_next_leader_before_its_log_has_begun() {
+    void joiner_votes_for_the_next_leader_before_it_has_received_any_log_entry() {
         Cluster cluster = new Cluster(2, Map.of());
         String before = cluster.at("b").lastEntry();
         cluster.lose(sent -> sent.from().equals("a")
@@ -141,7 +141,7 @@ class DeathsTest {
 
     /** The leader's base is all that it knows to be committed, so c looks as if it were up to date. */
     @Test
-    void a_voter_with_a_gap_is_not_asked_to_take_over() {
+    void leadership_is_not_transferred_to_a_voter_with_a_gap_in_its_log() {
         AtomicBoolean hasBase = new AtomicBoolean();
         Cluster cluster = joinerAndVoterWithGap(frame ->
                 frame.to().equals("d") && hasBase.getAndSet(hasBase.get() || frame.kind() == MessageKind.BASE));
@@ -154,7 +154,7 @@ class DeathsTest {
 
     /** Otherwise a leader that wants to leave could choose the witness as its successor. */
     @Test
-    void a_witness_is_removed_even_if_it_does_not_ask_for_it() {
+    void voter_with_a_gap_in_its_log_is_removed_even_if_its_leave_request_is_lost() {
         Cluster cluster = joinerAndVoterWithGap(frame -> false);
         cluster.lose(frame -> frame.kind() == MessageKind.LEAVE);
         cluster.run(2_000);
@@ -185,7 +185,7 @@ class DeathsTest {
 
     /** The joiner may be in the half that is left. */
     @Test
-    void what_follows_a_view_needs_a_quorum_of_that_view() {
+    void entries_after_a_view_are_committed_only_by_a_quorum_of_that_view() {
         Cluster cluster = new Cluster(3, Map.of());
         // Only b gets the block, and a hears of it before it knows that c has the view.
         cluster.lose(sent -> !sent.to().equals("b") && sent.bytes().length > 1_000);
@@ -213,7 +213,7 @@ class DeathsTest {
     }
 
     @Test
-    void a_member_says_that_it_is_blocked_when_its_leader_is() {
+    void follower_reports_that_it_is_blocked_when_its_leader_is_blocked() {
         Cluster cluster = new Cluster(4, Map.of());
         List.of("c", "d").forEach(gone -> {
             cluster.isolate(gone);
@@ -224,7 +224,7 @@ class DeathsTest {
     }
 
     @Test
-    void whoever_comes_and_goes_in_the_end_all_members_vote_and_nobody_else() {
+    void after_joins_crashes_and_leaves_the_voters_are_exactly_the_members_of_the_view() {
         Cluster cluster = new Cluster(4, Map.of());
         cluster.at("b").admit("e");
         cluster.settle();
@@ -242,7 +242,7 @@ class DeathsTest {
     }
 
     @Test
-    void what_all_members_hold_is_not_kept() {
+    void entries_that_all_members_have_are_discarded_from_the_log() {
         Cluster cluster = new Cluster(3, Map.of());
         for (int i = 0; i < 50; i++) {
             cluster.at("b").submit(i, 1_000);

@@ -202,7 +202,7 @@ class DurableTest {
     }
 
     @Test
-    void says_nothing_before_its_first_checkpoint_is_stable() {
+    void member_sends_nothing_before_its_first_checkpoint_is_on_disk() {
         takes(A, ask(1));
         end();
 
@@ -210,7 +210,7 @@ class DurableTest {
     }
 
     @Test
-    void gives_a_vote_when_it_is_stable_and_not_before() {
+    void vote_is_sent_only_after_it_is_on_disk() {
         checkpoint();
         takes(A, ask(5));
         end();
@@ -222,7 +222,7 @@ class DurableTest {
     }
 
     @Test
-    void acknowledges_entries_when_they_are_stable_and_not_before() {
+    void entries_are_acknowledged_only_after_they_are_on_disk() {
         checkpoint();
         host.sent.clear();
         takes(A, append(3));
@@ -239,7 +239,7 @@ class DurableTest {
     }
 
     @Test
-    void asks_for_votes_when_its_own_is_stable_and_not_before() {
+    void candidate_requests_votes_only_after_its_own_vote_is_on_disk() {
         checkpoint();
         now = 10_000_000_000L;
         machine.onDeadline(now);
@@ -255,7 +255,7 @@ class DurableTest {
     }
 
     @Test
-    void a_leader_counts_itself_when_its_entry_is_stable_and_not_before() {
+    void leader_counts_itself_towards_the_quorum_only_after_the_entry_is_on_disk() {
         Host lone = new Host();
         DurableProtocol one = make(A, lone);
         View alone = new View(LINE, 1, 1, View.Policy.MAJORITY, List.of(), 1, List.of(member(0, A)));
@@ -276,7 +276,7 @@ class DurableTest {
     }
 
     @Test
-    void a_vote_is_not_given_twice_in_a_term_over_a_restart() {
+    void member_does_not_vote_twice_in_one_term_across_a_restart() {
         checkpoint();
         takes(A, ask(5));
         end();
@@ -293,7 +293,7 @@ class DurableTest {
     }
 
     @Test
-    void a_resumed_log_denies_its_vote_to_one_that_has_less() {
+    void restarted_member_denies_its_vote_to_a_candidate_with_a_shorter_log() {
         checkpoint();
         takes(A, append(3));
         end();
@@ -308,7 +308,7 @@ class DurableTest {
     }
 
     @Test
-    void a_snapshot_does_not_cost_the_term_or_the_entries_after_it() {
+    void compaction_to_a_snapshot_preserves_the_term_and_the_later_entries() {
         checkpoint();
         List<ByteBuffer> records =
                 new ArrayList<>(List.of(ByteBuffer.wrap(machine.snapshotRecord().orElseThrow())));
@@ -325,7 +325,7 @@ class DurableTest {
     }
 
     @Test
-    void a_disk_that_has_forgotten_a_term_does_not_use_it_again() {
+    void new_incarnation_that_has_lost_its_stored_term_does_not_reuse_that_term() {
         TermState first = new TermState(true);
         TermState second = new TermState(true);
         first.becomeCandidate(B);
@@ -334,7 +334,7 @@ class DurableTest {
     }
 
     @Test
-    void a_leader_whose_disk_fails_hands_over_and_stands_no_more() {
+    void member_does_not_start_an_election_while_its_disk_is_failing() {
         checkpoint();
         machine.diskFails("no space left on device", now);
         now = 20_000_000_000L;
@@ -351,7 +351,7 @@ class DurableTest {
     }
 
     @Test
-    void a_dead_member_leaves_the_view_and_keeps_its_vote() {
+    void crashed_member_is_removed_from_the_view_but_remains_a_voter() {
         lead();
 
         assertEquals("1.2", lastEntryAfterTheDeathOfC(), "a view");
@@ -360,7 +360,7 @@ class DurableTest {
 
     /** C votes in the next epoch. If it has not begun that on disk, it needs the end of this log when it returns. */
     @Test
-    void a_leader_whose_epoch_has_ended_keeps_a_dead_member() {
+    void leader_whose_epoch_has_ended_does_not_remove_a_crashed_member() {
         lead();
 
         assertEquals(List.of(), machine.stop());

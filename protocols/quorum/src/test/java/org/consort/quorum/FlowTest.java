@@ -17,7 +17,7 @@ class FlowTest {
     private long bytes;
 
     @Test
-    void one_that_takes_nothing_holds_nobody_up_until_much_is_kept_for_it_and_then_has_to_go() {
+    void unresponsive_follower_blocks_writes_only_when_the_log_is_full_and_is_then_removed() {
         Cluster cluster = new Cluster(3, Map.of("log.bytes", "65536"));
         cluster.lose(sent -> sent.from().equals("c"));
         int taken = submitAll(cluster);
@@ -36,7 +36,7 @@ class FlowTest {
     }
 
     @Test
-    void one_that_is_slow_is_waited_for() {
+    void slow_follower_causes_back_pressure_but_is_not_reported() {
         Cluster cluster = new Cluster(3, Map.of("log.bytes", "65536", "window.bytes", "4096"));
         long[] answers = new long[1];
         cluster.lose(sent -> sent.from().equals("c") && sent.kind() == MessageKind.APPENDED && answers[0]++ % 5 != 0);
@@ -61,7 +61,7 @@ class FlowTest {
     }
 
     @Test
-    void no_more_than_a_window_is_under_way_to_one_that_does_not_answer() {
+    void at_most_one_window_is_in_flight_to_an_unresponsive_follower() {
         Cluster cluster = new Cluster(3, Map.of("window.bytes", "8192"));
         cluster.lose(sent -> {
             bytes += sent.to().equals("c") && sent.kind() == MessageKind.APPEND ? sent.bytes().length : 0;
@@ -76,7 +76,7 @@ class FlowTest {
     }
 
     @Test
-    void a_window_that_is_all_but_full_takes_one_more_entry_and_no_empty_frames() {
+    void almost_full_window_admits_one_more_entry_and_causes_no_endless_empty_frames() {
         for (int first = 8_170; first <= 8_195; first++) {
             Cluster cluster = new Cluster(3, Map.of("window.bytes", "8192"));
             int[] frames = new int[1];
@@ -95,7 +95,7 @@ class FlowTest {
     }
 
     @Test
-    void a_block_does_not_go_back_to_its_origin() {
+    void leader_does_not_send_a_payload_back_to_the_member_that_submitted_it() {
         Cluster cluster = new Cluster(3, Map.of());
         cluster.lose(sent -> {
             bytes += sent.to().equals("b") ? sent.bytes().length : 0;
@@ -109,7 +109,7 @@ class FlowTest {
     }
 
     @Test
-    void small_blocks_share_frames_of_8_kib() {
+    void small_blocks_are_batched_into_frames_of_8_kib() {
         Cluster cluster = new Cluster(3, Map.of());
         long[] frames = new long[1];
         cluster.lose(sent -> {

@@ -43,7 +43,7 @@ class QuorumTest {
      * elects, even if the earlier quorum was formed when less was known of the dead.
      */
     @Test
-    void any_two_quorums_of_one_configuration_share_a_voter_if_all_evidence_is_true() {
+    void any_two_quorums_of_one_configuration_share_a_voter_if_all_crash_reports_are_true() {
         int fates = Fate.values().length;
         int both = 0;
         for (int size = 1; size <= MOST; size++) {
@@ -66,7 +66,7 @@ class QuorumTest {
      * others. It must meet every quorum that has committed something with the new voter.
      */
     @Test
-    void a_majority_without_the_newest_voter_shares_one_with_each_quorum_that_has_it() {
+    void majority_of_the_old_voters_intersects_every_quorum_of_the_configuration_with_a_new_voter() {
         int fates = Fate.values().length;
         int both = 0;
         for (int size = 2; size <= MOST; size++) {
@@ -112,7 +112,7 @@ class QuorumTest {
      * quorum.
      */
     @Test
-    void a_quorum_of_a_joint_configuration_meets_those_of_both_its_halves() {
+    void joint_quorum_requires_a_quorum_of_both_the_old_and_the_new_voters() {
         for (int former = 1; former <= mask(MOST); former++) {
             for (int next = 1; next <= mask(MOST); next++) {
                 VoterConfiguration joint = config(next, former);
@@ -125,7 +125,7 @@ class QuorumTest {
     }
 
     @Test
-    void half_is_enough_only_if_all_others_are_proven_dead_and_all_of_this_half_agree() {
+    void half_of_the_voters_are_a_quorum_only_if_all_of_them_agree_and_the_rest_are_proven_dead() {
         VoterConfiguration four = config(0b1111, 0);
         assertTrue(isQuorum(four, 0b0011, 0b1100));
         assertFalse(isQuorum(four, 0b0011, 0b1000));
@@ -136,7 +136,7 @@ class QuorumTest {
     }
 
     @Test
-    void a_voter_that_died_before_it_began_does_not_count() {
+    void voter_that_crashed_before_it_entered_the_view_does_not_count_towards_the_quorum_size() {
         MemberStatus status = new MemberStatus();
         List.of(2, 3, 4).forEach(ordinal -> status.crashed(id(ordinal)));
         VoterConfiguration five = config(0b11111, 0);
@@ -150,7 +150,7 @@ class QuorumTest {
     }
 
     @Test
-    void under_a_static_policy_the_dead_count_and_a_majority_of_the_names_must_agree() {
+    void static_policy_needs_a_majority_of_the_configured_names_even_if_some_are_dead() {
         MemberStatus status = new MemberStatus();
         status.crashed(id(1));
         View view = new View(1, 1, 1, View.Policy.STATIC, List.of("m0", "m1", "m2"), 5, List.of(member(0)));

@@ -20,7 +20,7 @@ class ThesisTest {
 
     /** §3.6.1: a candidate that lacks a committed entry never gets the votes of a majority, however often it asks. */
     @Test
-    void s3_6_1_one_that_lacks_a_committed_entry_is_not_elected() {
+    void s3_6_1_candidate_that_lacks_a_committed_entry_is_not_elected() {
         Cluster cluster = new Cluster(3, SMALL);
         cluster.isolate("c");
         cluster.at("a").submit(1, 100);
@@ -43,7 +43,7 @@ class ThesisTest {
      * second term is.
      */
     @Test
-    void s3_6_2_an_entry_of_an_earlier_term_is_not_committed_by_counting() {
+    void s3_6_2_entry_of_an_earlier_term_is_not_committed_by_counting_its_replicas() {
         Cluster cluster = new Cluster(5, SMALL);
         assertEquals(List.of("a"), cluster.leaders());
         List.of("c", "d", "e").forEach(other -> cluster.cut("a", other));
@@ -76,7 +76,7 @@ class ThesisTest {
 
     /** The same with three members, of which each knows by itself that a quorum holds what it and the leader hold. */
     @Test
-    void s3_6_2_nor_by_a_member_that_is_a_quorum_with_its_leader() {
+    void s3_6_2_follower_does_not_commit_an_entry_of_an_earlier_term_by_counting_either() {
         Cluster cluster = new Cluster(3, SMALL);
         cluster.isolate("a");
         cluster.at("a").submit(1, LARGE);
@@ -173,7 +173,7 @@ class ThesisTest {
 
     /** The others continue although the joiner has nothing yet but its view. */
     @Test
-    void a_leader_dies_before_a_joiner_has_its_log() {
+    void group_continues_if_the_leader_crashes_before_a_joiner_has_received_the_log() {
         Cluster cluster = new Cluster(2, Map.of());
         cluster.at("a").admit("c");
         cluster.run(100);
@@ -213,7 +213,7 @@ class ThesisTest {
 
     /** Found by the simulator: they stayed without votes, so the group could not do without two of the other three. */
     @Test
-    void members_that_are_heard_again_while_they_are_removed_keep_their_votes() {
+    void members_whose_suspicion_is_withdrawn_during_their_removal_remain_voters() {
         Cluster cluster = new Cluster(5, Map.of());
         cluster.lose(sent -> cluster.at("a").voters().contains("|"));
         cluster.suspect("a", "d");
@@ -228,7 +228,7 @@ class ThesisTest {
 
     /** §6.2: a leader that hears no other member steps down, though the others hear it. */
     @Test
-    void s6_2_a_leader_that_no_quorum_answers_steps_down() {
+    void s6_2_leader_steps_down_if_no_quorum_responds() {
         Cluster cluster = new Cluster(3, Map.of("election.timeout.ms", "200"));
         cluster.cutOneWay("b", "a");
         cluster.cutOneWay("c", "a");
@@ -283,7 +283,7 @@ class ThesisTest {
      * connected again.
      */
     @Test
-    void s9_6_one_that_was_cut_off_does_not_depose_the_leader() {
+    void s9_6_reconnected_member_does_not_depose_the_leader() {
         Cluster cluster = new Cluster(3, Map.of("election.timeout.ms", "200"));
         String term = cluster.at("a").says("term");
         cluster.isolate("c");

@@ -18,7 +18,7 @@ class BacklogLimitTest {
     private long nowMillis;
 
     @Test
-    void the_ring_runs_at_full_speed_up_to_the_limit_and_then_waits_briefly() {
+    void ring_runs_at_full_speed_up_to_the_backlog_limit_and_then_waits_only_briefly() {
         limit.tick(0);
         assertEquals(LIMIT_BYTES, period(0));
 

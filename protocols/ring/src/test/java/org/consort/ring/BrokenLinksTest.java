@@ -13,19 +13,19 @@ import org.junit.jupiter.api.Test;
 class BrokenLinksTest {
 
     @Test
-    void of_two_that_do_not_hear_each_other_the_younger_goes() {
+    void younger_member_is_removed_if_the_link_between_two_members_is_broken() {
         assertEquals(ranks(2), BrokenLinks.without(List.of(new Pair(2, 1))));
         assertEquals(ranks(2), BrokenLinks.without(List.of(new Pair(1, 2))));
         assertEquals(ranks(), BrokenLinks.without(List.of()));
     }
 
     @Test
-    void a_member_that_hears_nobody_goes_alone_even_if_it_is_the_oldest() {
+    void member_whose_links_are_all_broken_is_the_only_one_removed_even_if_it_is_the_oldest() {
         assertEquals(ranks(0), BrokenLinks.without(List.of(new Pair(0, 1), new Pair(0, 2))));
     }
 
     @Test
-    void no_smaller_set_would_do_in_any_group_of_up_to_five() {
+    void set_of_removed_members_is_minimal_for_any_broken_links_among_up_to_five_members() {
         for (int members = 2; members <= 5; members++) {
             List<Pair> all = new ArrayList<>();
             for (int one = 0; one < members; one++) {
@@ -50,7 +50,7 @@ class BrokenLinksTest {
     }
 
     @Test
-    void many_broken_links_take_no_exponential_time() {
+    void choosing_the_members_to_remove_does_not_take_exponential_time() {
         List<Pair> pairs = new ArrayList<>();
         for (int one = 0; one < 100; one++) {
             for (int other = one + 1; other < 100; other++) {

@@ -67,7 +67,7 @@ class BypassTest {
     }
 
     @Test
-    void the_ring_is_silent_again_after_a_member_has_returned() {
+    void ring_stops_sending_again_after_a_bypassed_member_has_returned() {
         ProtocolSim sim = bypassing("c", idle(3), 500);
         run(sim, 1_000);
         Map<String, Long> sends = sim.sends();
@@ -111,7 +111,7 @@ class BypassTest {
     }
 
     @Test
-    void a_member_that_has_returned_can_continue_alone() {
+    void member_that_has_returned_from_being_bypassed_can_continue_alone() {
         ProtocolSim sim = bypassing("c", idle(3), 500);
         run(sim, 1_000);
 
@@ -123,7 +123,7 @@ class BypassTest {
     }
 
     @Test
-    void a_member_that_misses_more_than_the_limit_is_excluded() {
+    void bypassed_member_whose_backlog_exceeds_the_limit_is_excluded() {
         Schedule busy =
                 idle(3).settings(Map.of("backlog.bytes", "100000")).load(new Schedule.Load(4_000, 10_000, 2_000, 1));
         ProtocolSim sim = bypassing("c", busy, 10_000);
@@ -171,7 +171,7 @@ class BypassTest {
     }
 
     @Test
-    void a_member_that_has_taken_part_stays_until_it_is_suspected() {
+    void bypassed_member_that_was_active_before_stays_in_the_view_until_it_is_suspected() {
         ProtocolSim sim = started(idle(5));
         assertTrue(delivers(sim, "a", sim.submit("a", Delivery.ATOMIC), 100));
         sim.inject(new Fault.Pause("c", 10_000));
@@ -184,7 +184,7 @@ class BypassTest {
     }
 
     @Test
-    void no_request_for_the_backlog_makes_a_block_stable() {
+    void forged_catch_up_requests_cannot_make_an_unstable_block_stable() {
         ProtocolSim sim = bypassing("c", idle(3), 1_000);
         sim.inject(new Fault.Pause("b", 500));
         SubmissionTag unstable = sim.submit("a", Delivery.ATOMIC);
@@ -209,7 +209,7 @@ class BypassTest {
 
     @ParameterizedTest
     @MethodSource("withoutBypass")
-    void the_ring_waits_if_a_block_would_have_too_few_copies(Schedule schedule) {
+    void ring_waits_for_a_silent_member_if_bypassing_is_off_or_would_leave_too_few_copies(Schedule schedule) {
         ProtocolSim sim = started(schedule);
         sim.inject(new Fault.Pause("b", 1_000));
 

@@ -23,7 +23,7 @@ class CatchUpTest {
             new CatchUp(log, new ViewChangeAcceptor(log, new ViewChangeSender(ring, sent), status), monitor, sent);
 
     @Test
-    void a_donor_whose_probes_queue_behind_a_slow_answer_is_not_replaced() {
+    void catch_up_donor_is_not_replaced_while_its_probes_queue_behind_a_slow_response() {
         catchUp.tick(0);
         catchUp.onResponse(0, true, 200 * MILLI);
 
@@ -35,7 +35,7 @@ class CatchUpTest {
     }
 
     @Test
-    void a_donor_on_a_fast_link_is_replaced_after_one_timeout() {
+    void silent_catch_up_donor_on_a_fast_link_is_replaced_after_one_timeout() {
         catchUp.tick(0);
         catchUp.onResponse(0, true, MILLI);
 
@@ -47,7 +47,7 @@ class CatchUpTest {
     }
 
     @Test
-    void a_request_is_repeated_as_soon_as_its_link_breaks() {
+    void catch_up_request_is_repeated_as_soon_as_the_link_to_the_donor_breaks() {
         catchUp.tick(0);
 
         catchUp.linkDown(ring.id(1));

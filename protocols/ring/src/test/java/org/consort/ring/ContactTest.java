@@ -25,7 +25,7 @@ class ContactTest {
      * later view. What e knows must keep d, the older, from continuing with it.
      */
     @Test
-    void what_any_of_those_left_heard_of_the_dead_counts() {
+    void survivors_do_not_continue_if_any_of_them_knows_that_the_dead_had_excluded_it() {
         ProtocolSim sim = started(silent(1, 5));
         run(sim, 60);
         apart(sim, "c", "d");
@@ -53,7 +53,7 @@ class ContactTest {
      * never changed. Then a and b die. For c, neither may count as a member that was in contact.
      */
     @Test
-    void a_member_that_a_kept_proposal_does_not_wait_for_is_told_like_one_that_it_leaves_out() {
+    void member_that_a_view_was_decided_without_does_not_continue_even_if_the_view_contains_it() {
         ProtocolSim sim = started(silent(1, 3));
         run(sim, 60);
         List<Integer> kinds = new ArrayList<>();
@@ -78,7 +78,7 @@ class ContactTest {
     }
 
     @Test
-    void a_death_is_in_contact_only_when_that_is_known() {
+    void death_counts_as_in_contact_only_if_that_is_reported_after_the_crash() {
         View view = QuorumTest.view(View.Policy.MAJORITY, 3);
         MemberId b = view.members().get(1).id();
         MemberStatus status = new MemberStatus();

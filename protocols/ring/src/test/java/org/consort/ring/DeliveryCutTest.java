@@ -17,7 +17,7 @@ class DeliveryCutTest {
             new DeliveryCut.Next(1, 9, List.of(new Member(1, new MemberId("b", 1), Map.of(), Map.of())), new BitSet());
 
     @Test
-    void keeps_every_number_whose_block_a_survivor_holds() {
+    void cut_keeps_every_sequence_number_whose_block_a_survivor_has() {
         FlushReport behind = report(1, List.of(new NumberRange(0, 1)), held(2, 1, 0));
         FlushReport ahead = report(1, List.of(new NumberRange(0, 2), new NumberRange(1, 1)), held(2, 1, 0));
         ViewProposal cut = DeliveryCut.of(Map.of(1, behind, 2, ahead), leaving(0), NEXT);
@@ -26,7 +26,7 @@ class DeliveryCutTest {
     }
 
     @Test
-    void stops_at_the_first_number_whose_block_died_with_its_origin() {
+    void cut_ends_at_the_first_sequence_number_whose_block_was_lost_with_its_sender() {
         FlushReport only =
                 report(5, List.of(new NumberRange(1, 1), new NumberRange(0, 3), new NumberRange(1, 1)), held(2, 2, 0));
         ViewProposal cut = DeliveryCut.of(Map.of(1, only), leaving(0, 2), NEXT);
@@ -35,7 +35,7 @@ class DeliveryCutTest {
     }
 
     @Test
-    void sends_again_what_a_member_that_goes_had_not_got_numbered() {
+    void cut_includes_the_unsequenced_blocks_of_a_departing_member() {
         FlushReport one = report(1, List.of(new NumberRange(1, 1)), held(0, 1, 4));
         FlushReport two = report(1, List.of(new NumberRange(1, 1)), held(0, 1, 2));
         ViewProposal cut = DeliveryCut.of(Map.of(0, one, 1, two), leaving(2), NEXT);
@@ -44,7 +44,7 @@ class DeliveryCutTest {
     }
 
     @Test
-    void leaves_to_a_survivor_what_nobody_else_has_seen() {
+    void cut_omits_the_blocks_of_a_survivor_that_no_other_member_has_received() {
         FlushReport one = report(1, List.of(), held(3, 1, 0));
         FlushReport two = report(1, List.of(), held(2, 5, 0));
         ViewProposal cut = DeliveryCut.of(Map.of(0, one, 1, two), leaving(2), NEXT);

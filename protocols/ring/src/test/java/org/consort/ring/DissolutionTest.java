@@ -31,7 +31,7 @@ class DissolutionTest {
     private long nowNanos;
 
     @Test
-    void when_all_leave_at_once_the_last_tells_those_that_wait_for_a_word() {
+    void when_all_members_leave_at_once_each_is_notified_that_it_has_left() {
         for (int size = 2; size <= 4; size++) {
             start(size);
             List.copyOf(machines.values()).forEach(machine -> machine.leave(nowNanos));

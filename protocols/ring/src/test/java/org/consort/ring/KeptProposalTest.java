@@ -21,7 +21,7 @@ class KeptProposalTest {
     private final ViewChangeCoordinator coordinator = sent.coordinator(acceptor, ring, status, RingSettings.ALL);
 
     @Test
-    void of_several_accepted_proposals_that_of_the_highest_ballot_is_kept() {
+    void coordinator_adopts_the_accepted_proposal_with_the_highest_ballot() {
         coordinator.begin(new Ballot(3, 2), 1);
         coordinator.report(1, OWN, accepted(new Ballot(3, 1), 30), 2);
         coordinator.report(2, OWN, accepted(new Ballot(2, 2), 20), 3);
@@ -30,7 +30,7 @@ class KeptProposalTest {
     }
 
     @Test
-    void nothing_is_proposed_before_all_that_are_not_gone_have_reported() {
+    void coordinator_proposes_only_after_all_unsuspected_members_have_reported() {
         coordinator.begin(new Ballot(3, 2), 1);
         coordinator.report(1, OWN, accepted(new Ballot(3, 1), 30), 2);
         assertEquals(Optional.empty(), acceptor.report().accepted());

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class OriginLogTest {
 
     @Test
-    void keeps_blocks_in_order_while_it_grows_and_wraps() {
+    void blocks_stay_in_order_while_the_ring_buffer_grows_and_wraps_around() {
         OriginLog origin = new OriginLog();
         for (int round = 0; round < 10; round++) {
             for (int i = 0; i < 100; i++) {
@@ -30,7 +30,7 @@ class OriginLogTest {
     }
 
     @Test
-    void holds_a_slab_until_its_block_is_let_go() {
+    void log_retains_a_slab_until_its_block_is_removed() {
         OriginLog origin = new OriginLog();
         Block block = block(1);
         origin.append(block);
@@ -42,7 +42,7 @@ class OriginLogTest {
     }
 
     @Test
-    void numbers_name_their_origins_while_they_grow_and_are_forgotten() {
+    void block_order_maps_numbers_to_their_senders_while_it_grows_and_is_trimmed() {
         BlockOrder numbers = new BlockOrder();
         for (int i = 0; i < 1000; i++) {
             numbers.append(i % 255);

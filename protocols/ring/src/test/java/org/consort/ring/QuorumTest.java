@@ -18,21 +18,21 @@ class QuorumTest {
     private static final int ALL = RingSettings.ALL;
 
     @Test
-    void a_majority_of_the_view_goes_on_and_half_of_it_does_not() {
+    void majority_of_the_view_may_continue_but_half_of_it_may_not() {
         View four = view(View.Policy.MAJORITY, 4);
         assertTrue(Quorum.permits(four, ranks(0, 1, 2), dead(), ALL));
         assertFalse(Quorum.permits(four, ranks(0, 1), dead(), ALL));
     }
 
     @Test
-    void members_proven_dead_do_not_count_so_a_single_survivor_may_go_on() {
+    void members_proven_dead_do_not_count_so_a_single_survivor_may_continue() {
         View three = view(View.Policy.MAJORITY, 3);
         assertTrue(Quorum.permits(three, ranks(2), dead(0, 1), ALL));
         assertFalse(Quorum.permits(three, ranks(2), dead(0), ALL));
     }
 
     @Test
-    void a_member_cut_off_does_not_go_on_when_the_majority_that_may_have_gone_on_is_dead() {
+    void partitioned_member_may_not_continue_if_the_dead_majority_might_have_continued_without_it() {
         View three = view(View.Policy.MAJORITY, 3);
         assertFalse(Quorum.permits(three, ranks(2), new DeadRanks(ranks(0, 1), ranks()), ALL));
         assertTrue(
@@ -41,14 +41,14 @@ class QuorumTest {
     }
 
     @Test
-    void the_survivor_of_two_goes_on_when_the_silent_other_is_proven_dead_for_it_could_not_have_gone_on_alone() {
+    void survivor_of_two_may_continue_if_the_other_is_proven_dead_even_out_of_contact() {
         View two = view(View.Policy.MAJORITY, 2);
         assertTrue(Quorum.permits(two, ranks(1), new DeadRanks(ranks(0), ranks()), ALL));
         assertFalse(Quorum.permits(two, ranks(1), new DeadRanks(ranks(), ranks()), ALL));
     }
 
     @Test
-    void two_disjoint_parts_never_both_go_on_even_one_after_the_other() {
+    void two_disjoint_partitions_never_both_continue_even_one_after_the_other() {
         for (int n = 1; n <= 5; n++) {
             View view = view(View.Policy.MAJORITY, n);
             int all = (1 << n) - 1;
@@ -93,7 +93,7 @@ class QuorumTest {
     }
 
     @Test
-    void members_that_block_have_somebody_in_every_quorum_that_there_can_be_or_ever_was() {
+    void set_of_members_is_blocking_exactly_if_it_intersects_every_possible_quorum() {
         for (View.Policy policy : View.Policy.values()) {
             for (int n = 1; n <= 5; n++) {
                 View view = view(policy, n);
@@ -125,21 +125,21 @@ class QuorumTest {
     }
 
     @Test
-    void a_static_group_grows_from_its_bootstrap_node_on_but_loses_nobody_until_it_is_a_quorum() {
+    void static_group_can_grow_from_its_bootstrap_node_but_cannot_shrink_before_it_is_a_quorum() {
         assertTrue(Quorum.permits(view(View.Policy.STATIC, 1), ranks(0), dead(), ALL));
         assertTrue(Quorum.permits(view(View.Policy.STATIC, 2), ranks(0, 1), dead(), ALL));
         assertFalse(Quorum.permits(view(View.Policy.STATIC, 2), ranks(0), dead(1), ALL));
     }
 
     @Test
-    void with_less_resilience_than_all_some_holder_of_each_stable_block_must_answer() {
+    void with_partial_resilience_a_quorum_must_include_a_holder_of_each_stable_block() {
         View five = view(View.Policy.MAJORITY, 5);
         assertFalse(Quorum.permits(five, ranks(3, 4), dead(0, 1, 2), 2));
         assertTrue(Quorum.permits(five, ranks(2, 3, 4), dead(0, 1), 2));
     }
 
     @Test
-    void a_resilience_that_a_majority_could_miss_is_unsafe() {
+    void resilience_is_unsafe_if_a_majority_could_lack_a_stable_block() {
         assertTrue(Quorum.isSafe(View.Policy.MAJORITY, 5, 2));
         assertFalse(Quorum.isSafe(View.Policy.MAJORITY, 5, 1));
         assertTrue(Quorum.isSafe(View.Policy.LAST_SURVIVOR, 5, 1));

@@ -22,7 +22,7 @@ class StrandedMemberTest {
     private final MemberStatus status = new MemberStatus();
 
     @Test
-    void the_last_survivor_goes_its_own_way_when_nobody_has_what_its_view_delivered() {
+    void under_last_survivor_a_member_gives_up_on_missing_blocks_that_no_reachable_member_has() {
         RingTopology ring = ring(View.Policy.LAST_SURVIVOR);
         ViewChangeAcceptor acceptor = stranded(ring);
         StrandedMember stranded = new StrandedMember(acceptor, ring, status, sent);
@@ -33,7 +33,7 @@ class StrandedMemberTest {
     }
 
     @Test
-    void a_majority_waits_for_somebody_who_has_it_and_says_so() {
+    void under_majority_a_member_keeps_waiting_for_missing_blocks_and_reports_that_it_is_stalled() {
         RingTopology ring = ring(View.Policy.MAJORITY);
         StrandedMember stranded = new StrandedMember(stranded(ring), ring, status, sent);
         status.suspect(A.id(), true);

@@ -45,7 +45,7 @@ class SuccessorHandshakeTest {
      * it did not answer within the first 50 ms.
      */
     @Test
-    void a_successor_has_time_to_answer_on_a_new_link_however_old_the_view_is() {
+    void successor_gets_the_full_timeout_on_a_new_link_even_in_an_old_view() {
         handshake.begin(0);
         successor.begin(2, new long[] {0, 0});
         tick(10, 60_000);
@@ -58,7 +58,7 @@ class SuccessorHandshakeTest {
     }
 
     @Test
-    void a_successor_that_never_enters_the_view_is_complained_of() {
+    void member_complains_about_a_successor_that_never_enters_the_view() {
         handshake.begin(0);
         tick(10, 2_900);
         assertEquals(List.of(), complaints);
@@ -83,7 +83,7 @@ class SuccessorHandshakeTest {
      * ordered nothing.
      */
     @Test
-    void a_successor_that_answers_but_receives_nothing_is_complained_of() {
+    void member_complains_about_a_successor_that_answers_handshakes_but_receives_no_blocks() {
         handshake.begin(0);
         handshake.answered(0, new long[] {0, 0}, 0);
         link(60_000, 0);
@@ -100,7 +100,7 @@ class SuccessorHandshakeTest {
     }
 
     @Test
-    void a_successor_that_receives_something_on_each_link_is_not_complained_of() {
+    void member_does_not_complain_about_a_successor_that_makes_progress_on_each_link() {
         handshake.begin(0);
         handshake.answered(0, new long[] {0, 0}, 0);
         for (long i = 1; i < 10; i++) {

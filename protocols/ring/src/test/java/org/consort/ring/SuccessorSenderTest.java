@@ -21,7 +21,7 @@ class SuccessorSenderTest {
     private final SuccessorSender successor = new SuccessorSender(log, sent);
 
     @Test
-    void takes_an_answer_to_its_question_and_one_unasked_at_first() {
+    void sender_accepts_the_reply_to_its_hello_and_an_initial_unsolicited_reply() {
         successor.hello();
         assertTrue(successor.awaits(0));
         assertTrue(successor.awaits(1));
@@ -34,7 +34,7 @@ class SuccessorSenderTest {
      * tried to send it.
      */
     @Test
-    void takes_no_answer_of_a_link_that_broke() {
+    void sender_ignores_a_stale_reply_from_a_link_that_has_broken() {
         successor.hello();
         successor.interrupted();
         assertFalse(successor.awaits(0));

@@ -28,7 +28,7 @@ class ViewChangeAcceptorTest {
 
     /** Found in a run of complete nodes (consistency, seed 962): two coordinators decided different views. */
     @Test
-    void a_proposal_that_waits_for_blocks_is_not_accepted_any_more_once_a_higher_ballot_is_promised() {
+    void proposal_waiting_for_blocks_is_no_longer_accepted_after_a_higher_ballot_is_promised() {
         acceptor.propose(0, LOW, oneBlockOf(0), 1);
         acceptor.flush(1, HIGH);
         assertEquals(List.of(MessageKind.FETCH, MessageKind.REPORT), sent.kinds);
@@ -39,7 +39,7 @@ class ViewChangeAcceptorTest {
     }
 
     @Test
-    void a_proposal_that_waits_for_blocks_is_accepted_when_they_are_here() {
+    void proposal_waiting_for_blocks_is_accepted_when_the_blocks_arrive() {
         acceptor.propose(0, LOW, oneBlockOf(0), 1);
         log.append(0, new Block(0, Delivery.ATOMIC, 1, Slab.of(ByteBuffer.allocate(8)), 0, 8));
         acceptor.proceedIfWaiting(2);
@@ -57,7 +57,7 @@ class ViewChangeAcceptorTest {
 
     /** The coordinator repeats its proposal until it is accepted, and the blocks may take a second on a slow link. */
     @Test
-    void each_member_is_asked_for_missing_blocks_once_a_second() {
+    void missing_blocks_are_requested_from_each_member_at_most_once_per_second() {
         for (long millis = 0; millis < 900; millis += 10) {
             acceptor.propose(0, LOW, oneBlockOf(0), millis * MILLI);
         }

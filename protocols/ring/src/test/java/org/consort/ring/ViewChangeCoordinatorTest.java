@@ -29,7 +29,7 @@ class ViewChangeCoordinatorTest {
     private final ViewChangeCoordinator coordinator = sent.coordinator(acceptor, ring, status, 4);
 
     @Test
-    void a_majority_that_answers_and_accepts_stays_on_the_timeline() {
+    void view_accepted_by_a_majority_stays_on_the_same_timeline() {
         proposeToTheLivingThree();
         coordinator.accept(1, FIRST, 1);
         assertTrue(acceptor.settled().isEmpty());
@@ -42,7 +42,7 @@ class ViewChangeCoordinatorTest {
      * on that timeline.
      */
     @Test
-    void a_minority_that_keeps_an_accepted_proposal_leaves_the_timeline_under_last_survivor() {
+    void under_last_survivor_a_minority_that_decides_an_accepted_proposal_starts_a_new_timeline() {
         proposeToTheLivingThree();
         status.suspect(id(1), true);
         status.suspect(id(2), true);
@@ -54,7 +54,7 @@ class ViewChangeCoordinatorTest {
 
     /** Found by the simulator (bare, seed 1838543083718728): it never stopped asking the dead member for blocks. */
     @Test
-    void a_leaving_member_that_dies_after_its_report_was_used_takes_its_blocks_along() {
+    void view_change_drops_the_blocks_of_a_leaving_member_that_crashes_after_its_report() {
         View view = new View(7, 1, 1, View.Policy.MAJORITY, List.of(), 2, MEMBERS.subList(0, 2));
         RingTopology two = RingTopology.of(view, id(0), 1);
         ViewChangeAcceptor one = sent.acceptor(two, status);
@@ -72,7 +72,7 @@ class ViewChangeCoordinatorTest {
 
     /** Else a healed partition would leave the state with a few members, while the others discard theirs to rejoin. */
     @Test
-    void members_that_answer_but_are_suspected_do_not_help_to_form_a_view_without_them() {
+    void suspected_members_that_reply_do_not_count_towards_the_quorum_of_a_view_that_omits_them() {
         View view = new View(7, 1, 1, View.Policy.MAJORITY, List.of(), 4, MEMBERS.subList(0, 4));
         RingTopology four = RingTopology.of(view, id(0), 3);
         ViewChangeAcceptor one = sent.acceptor(four, status);

@@ -21,7 +21,7 @@ class VoteCollectorTest {
 
     /** The predecessor enters the view first. Its record must not reach the successor in the previous view. */
     @Test
-    void a_record_waits_for_a_successor_that_has_not_entered_the_view() {
+    void vote_record_is_held_back_until_the_successor_has_entered_the_view() {
         Schedule silent = Schedule.quiet(1, 3).load(new Schedule.Load(0, 0, 100, 1));
         ProtocolSim sim = new ProtocolSim(new RingFactory(), silent, Trace.last(200));
         sim.start();

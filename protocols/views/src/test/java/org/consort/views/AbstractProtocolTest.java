@@ -28,7 +28,7 @@ class AbstractProtocolTest {
     private static final long LESS_THAN_A_RETRY_NANOS = 100_000_000;
 
     @Test
-    void a_view_change_continues_as_soon_as_the_host_has_recorded_who_is_left_out() {
+    void view_change_continues_as_soon_as_the_host_has_recorded_the_excluded_members() {
         ProtocolSim sim = new ProtocolSim(new LateRecords(), Schedule.quiet(1, 3), Trace.none());
         sim.start();
         sim.until(LESS_THAN_A_RETRY_NANOS, () -> false);
@@ -39,7 +39,7 @@ class AbstractProtocolTest {
     }
 
     @Test
-    void late_records_violate_nothing_under_random_faults() {
+    void delayed_recording_of_exclusions_violates_no_property_under_random_faults() {
         for (long seed = 1; seed <= Seeds.scaled(100); seed++) {
             ProtocolSim.run(new LateRecords(), RandomSchedules.of(seed)).orThrow("mvn test -Dtest=AbstractProtocolTest");
         }

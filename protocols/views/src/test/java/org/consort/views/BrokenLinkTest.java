@@ -21,7 +21,7 @@ class BrokenLinkTest {
             new SequencerFactory(), Schedule.quiet(1, 5).load(new Schedule.Load(0, 0, 100, 1)), Trace.last(80));
 
     @Test
-    void the_view_loses_one_end_of_a_cut_link_between_younger_members() {
+    void one_end_of_a_cut_link_between_two_younger_members_is_excluded() {
         start();
         sim.inject(new Fault.Cut("d", "e", FOREVER_MILLIS));
         sim.inject(new Fault.Cut("e", "d", FOREVER_MILLIS));
@@ -33,7 +33,7 @@ class BrokenLinkTest {
     }
 
     @Test
-    void a_member_that_suspects_several_members_is_left_out_instead_of_them() {
+    void member_that_suspects_several_members_is_excluded_instead_of_those_members() {
         start();
         for (String other : List.of("c", "d")) {
             sim.inject(new Fault.Cut(other, "b", FOREVER_MILLIS));
@@ -45,7 +45,7 @@ class BrokenLinkTest {
     }
 
     @Test
-    void the_oldest_member_is_left_out_if_a_younger_member_does_not_hear_it() {
+    void oldest_member_is_excluded_if_a_younger_member_receives_nothing_from_it() {
         start();
         sim.inject(new Fault.Cut("a", "c", FOREVER_MILLIS));
         run(2_000);

@@ -39,7 +39,7 @@ class TimerTest {
     }
 
     @Test
-    void the_longest_delay_cancels_the_timer() {
+    void delay_of_long_max_value_cancels_the_timer() {
         sim.start();
         runUntil(100);
         sim.call("a", protocol -> ((Timed) protocol).setTimer(Long.MAX_VALUE));

@@ -25,8 +25,7 @@ class AeronProcessTest extends ProcessContract {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void a_process_that_hangs_longer_than_drivers_wait_starts_its_own_again_and_is_not_taken_for_dead()
-            throws Exception {
+    void process_that_hangs_beyond_the_driver_timeout_restarts_its_driver_and_is_not_declared_dead() throws Exception {
         TestMember member = member(Map.of("silence.ms", "1000"));
         ChildProcess child = linkedProcess(member);
         child.hang();

@@ -34,19 +34,19 @@ class AeronSettingsTest {
     }
 
     @Test
-    void without_settings_it_listens_on_loopback_at_the_documented_port() {
+    void transport_listens_on_loopback_at_the_documented_port_by_default() {
         assertEquals(new Endpoint("127.0.0.1", 7900), read().links().bind());
         assertEquals("127.0.0.1:7900", read().links().address(7900));
     }
 
     @Test
-    void an_unknown_setting_is_answered_with_the_nearest_known_one() {
+    void unknown_setting_is_rejected_with_the_closest_known_name() {
         refused("'prot'; closest match: 'port'", "prot", "7900");
         refused("closest match: 'crash.evidence'", "crash.evidense", "true");
     }
 
     @Test
-    void certificates_are_refused_by_name() {
+    void tls_settings_are_rejected_as_unsupported() {
         refused("'tls.keystore' is not supported, because Aeron has no TLS", "tls.keystore", "a.p12");
     }
 
@@ -60,7 +60,7 @@ class AeronSettingsTest {
     }
 
     @Test
-    void a_port_in_use_is_named_with_the_remedy() {
+    void error_for_a_port_in_use_names_the_port_and_the_cause() {
         AeronTransport first = Nodes.open(Map.of());
         String port = first.address().substring(first.address().lastIndexOf(':') + 1);
         String said = assertThrows(UncheckedIOException.class, () -> Nodes.open(Map.of("port", port)))
@@ -70,7 +70,7 @@ class AeronSettingsTest {
     }
 
     @Test
-    void a_port_in_use_by_udp_alone_is_named_too() throws Exception {
+    void port_that_is_in_use_only_for_udp_is_also_reported() throws Exception {
         try (DatagramSocket taken = takenByUdpAlone()) {
             String port = String.valueOf(taken.getLocalPort());
             String said = assertThrows(UncheckedIOException.class, () -> Nodes.open(Map.of("port", port)))
@@ -93,7 +93,7 @@ class AeronSettingsTest {
     }
 
     @Test
-    void sizes_that_do_not_fit_are_refused() {
+    void invalid_or_inconsistent_driver_settings_are_rejected() {
         refused("power of two", "term.bytes", "100000");
         refused("multiple of 32", "mtu.bytes", "1500");
         refused("half of 'term.bytes'", "mtu.bytes", "65504", "term.bytes", "65536");
@@ -101,7 +101,7 @@ class AeronSettingsTest {
     }
 
     @Test
-    void too_little_room_for_the_driver_is_told_with_the_numbers() {
+    void error_for_too_little_driver_space_states_the_available_and_the_needed_size() {
         String said = assertThrows(
                         IllegalStateException.class, () -> Nodes.open(Map.of("directory.limit.bytes", "20000000")))
                 .getMessage();
@@ -109,14 +109,14 @@ class AeronSettingsTest {
     }
 
     @Test
-    void an_address_of_another_machine_is_named_with_the_remedy() {
+    void binding_to_an_address_of_another_machine_fails_with_a_suggested_fix() {
         String said = assertThrows(UncheckedIOException.class, () -> Nodes.open(Map.of("bind", "192.0.2.1")))
                 .getMessage();
         assertTrue(said.contains("192.0.2.1") && said.contains("set 'bind'"), said);
     }
 
     @Test
-    void a_plain_jvm_finds_the_factory() {
+    void service_loader_finds_the_aeron_transport_factory() {
         assertTrue(ServiceLoader.load(TransportFactory.class).stream()
                 .anyMatch(provider -> provider.get().type().equals("aeron")));
     }

@@ -79,7 +79,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void a_log_of_absurd_size_is_refused_in_the_handshake() throws Exception {
+    void handshake_with_an_invalid_term_buffer_size_is_rejected() throws Exception {
         for (int term : new int[] {1 << 30, -1, 0, 100_000, Integer.MIN_VALUE}) {
             try (Socket socket = dial()) {
                 socket.getOutputStream().write(hello(term));
@@ -90,7 +90,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void a_stream_that_asks_for_a_log_of_absurd_size_gets_none() throws Exception {
+    void setup_datagram_with_an_invalid_term_buffer_size_allocates_no_buffer() throws Exception {
         try (Socket socket = dial();
                 DatagramSocket data = new DatagramSocket()) {
             socket.getOutputStream().write(hello(TERM));
@@ -123,7 +123,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void random_datagrams_and_streams_of_strangers_change_nothing() throws Exception {
+    void random_datagrams_are_counted_and_unknown_streams_allocate_nothing() throws Exception {
         Random random = new Random(7);
         try (DatagramSocket data = new DatagramSocket()) {
             for (int i = 0; i < 500; i++) {
@@ -141,7 +141,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void frames_of_absurd_length_break_only_the_link_that_carries_them() throws Exception {
+    void frames_with_invalid_lengths_break_only_the_link_that_carries_them() throws Exception {
         int[] lengths = {FRAME_LIMIT + 1, Integer.MAX_VALUE, -5, Integer.MIN_VALUE};
         try (MediaDriver driver = MediaDriver.launch(new MediaDriver.Context()
                         .aeronDirectoryName(folder.resolve("evil").toString())

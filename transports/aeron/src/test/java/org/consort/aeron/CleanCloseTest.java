@@ -51,7 +51,7 @@ class CleanCloseTest extends CleanCloseContract {
 
     @Test
     @Tag("full")
-    void opening_and_closing_twenty_times_leaves_nothing() {
+    void opening_and_closing_twenty_times_leaks_no_resources() {
         for (int round = 0; round < 20; round++) {
             AeronTransport left = Nodes.open(Map.of());
             AeronTransport right = Nodes.open(Map.of());
@@ -62,7 +62,7 @@ class CleanCloseTest extends CleanCloseContract {
 
     /** It may be up at the dialling node already, which would take a port that closes then for a crash. */
     @Test
-    void a_link_that_is_about_to_stand_is_told_good_bye_too() throws Exception {
+    void closing_also_sends_a_goodbye_on_a_link_that_is_still_being_established() throws Exception {
         AeronTransport transport = Nodes.open(Map.of());
         transport.open(new ChannelRequest("g", new MemberId("a", 1), 100_000, 50_000_000), Nodes.recorder());
         HandshakeRequest request = new HandshakeRequest(

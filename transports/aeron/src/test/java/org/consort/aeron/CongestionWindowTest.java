@@ -25,7 +25,7 @@ class CongestionWindowTest {
     }
 
     @Test
-    void two_datagrams_always_fit() {
+    void window_never_shrinks_below_two_datagrams() {
         CongestionWindow window = new CongestionWindow(100_000, 32 << 10);
 
         assertEquals(64 << 10, after(window, 0, true));

@@ -41,7 +41,7 @@ class DriverDirectoryTest {
     }
 
     @Test
-    void room_is_told_by_the_folder_itself_and_unknown_room_is_no_failure() throws Exception {
+    void free_space_is_read_from_the_folder_and_is_unlimited_if_it_cannot_be_determined() throws Exception {
         long byMount = Files.getFileStore(parent).getTotalSpace();
 
         assertTrue(
@@ -55,7 +55,7 @@ class DriverDirectoryTest {
 
     /** Another user can create files here, and change what is in a folder that others may enter. */
     @Test
-    void nothing_is_removed_that_others_may_change_or_that_is_a_link() throws Exception {
+    void cleanup_does_not_remove_non_private_folders_or_follow_symbolic_links() throws Exception {
         Path elsewhere = Files.createDirectory(parent.resolve("elsewhere"));
         Files.createFile(elsewhere.resolve("log"));
         Path open = Files.createDirectory(parent.resolve("consort-aeron-1"));
@@ -74,7 +74,7 @@ class DriverDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"consort-aeron-1", "consort-aeron-1.lock"})
-    void a_leftover_stays_if_another_user_owns_its_folder_or_its_lock(String foreign) throws Exception {
+    void stale_folder_is_kept_if_another_user_owns_it_or_its_lock_file(String foreign) throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give a file to another user");
         Path file = Files.createFile(leftover().resolve("file"));
         Files.setAttribute(parent.resolve(foreign), "unix:uid", 65_534);
@@ -85,7 +85,7 @@ class DriverDirectoryTest {
     }
 
     @Test
-    void a_link_in_a_leftover_is_removed_and_not_followed() throws Exception {
+    void symbolic_link_in_a_stale_folder_is_removed_and_not_followed() throws Exception {
         Path elsewhere = Files.createDirectory(parent.resolve("elsewhere"));
         Path file = Files.createFile(elsewhere.resolve("log"));
         Path leftover = leftover();
@@ -102,7 +102,7 @@ class DriverDirectoryTest {
      * and the removal.
      */
     @Test
-    void a_folder_that_appears_beside_a_leftover_lock_is_not_removed() throws Exception {
+    void folder_that_appears_next_to_a_stale_lock_file_during_cleanup_is_not_removed() throws Exception {
         Path away = Files.createDirectory(parent.resolve("away"));
         Files.setPosixFilePermissions(away, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path file = Files.createFile(away.resolve("file"));
@@ -131,7 +131,7 @@ class DriverDirectoryTest {
 
     /** A user who can read the file can lock it. The transport would then wait for its own lock forever. */
     @Test
-    void no_other_user_can_open_the_lock() throws Exception {
+    void no_other_user_can_open_the_lock_file() throws Exception {
         try (DriverDirectory made = DriverDirectory.make(parent, 1)) {
             Path lock = Path.of(made.path().getParent() + ".lock");
             assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(lock)));
@@ -149,7 +149,7 @@ class DriverDirectoryTest {
      * folder of a running driver.
      */
     @Test
-    void another_process_removes_what_is_left_behind_and_nothing_that_is_in_use() throws Exception {
+    void another_process_removes_stale_folders_but_not_folders_in_use() throws Exception {
         DriverDirectory one = DriverDirectory.make(parent, 1);
         Files.createDirectories(one.path());
         DriverDirectory two = DriverDirectory.make(parent, 1);

@@ -57,7 +57,7 @@ class DriverLossTest {
     }
 
     @Test
-    void an_embedded_driver_that_failed_is_replaced_and_links_stand_again() {
+    void failed_embedded_driver_is_replaced_and_the_links_reconnect() {
         AeronTransport left = Nodes.open(Map.of());
         AeronTransport right = Nodes.open(Map.of());
         Channel a = linked(left, right);
@@ -80,7 +80,7 @@ class DriverLossTest {
     }
 
     @Test
-    void a_node_waits_for_an_external_driver_and_outlives_it() {
+    void node_waits_for_an_external_driver_and_reconnects_after_the_driver_restarts() {
         Map<String, String> settings = Map.of(
                 "driver", "external", "directory", folder.resolve("driver").toString(), "silence.ms", "2000");
         AeronTransport left = Nodes.open(settings);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class FuzzTest {
 
     @Test
-    void handshakes_and_answers_are_read_or_refused() {
+    void fuzzed_handshake_requests_and_responses_are_either_decoded_or_rejected() {
         Fuzzing.survives(FuzzedHandshakes.class);
     }
 }

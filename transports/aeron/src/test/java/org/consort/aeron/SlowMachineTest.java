@@ -50,7 +50,7 @@ class SlowMachineTest {
     }
 
     @Test
-    void a_link_has_time_for_each_step_and_not_for_all_together() {
+    void handshake_timeout_applies_to_each_step_of_a_link_and_not_to_the_total() {
         Map<String, String> settings = Map.of(
                 "driver", "external",
                 "directory", folder.resolve("driver").toString(),
@@ -98,7 +98,7 @@ class SlowMachineTest {
     }
 
     @Test
-    void an_answer_that_came_while_the_loop_was_held_up_is_heard() throws Exception {
+    void response_that_arrived_while_the_event_loop_was_blocked_is_not_treated_as_a_timeout() throws Exception {
         CountDownLatch held = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
         AtomicBoolean holds = new AtomicBoolean();

@@ -167,21 +167,21 @@ class WireAttackTest {
     }
 
     @Test
-    void nobody_on_the_wire_reads_what_is_encrypted() {
+    void encrypted_payload_is_not_visible_on_the_wire() {
         link(Level.ENCRYPTED);
         assertTrue(proxy.captured().stream().anyMatch(WireAttackTest::carriesData));
         assertFalse(TcpProxy.text(proxy.captured()).contains("northern") || control.hasCaptured("northern"));
     }
 
     @Test
-    void somebody_on_the_wire_reads_what_is_only_authenticated() {
+    void payload_that_is_only_authenticated_is_visible_on_the_wire() {
         link(Level.AUTHENTICATED);
         assertTrue(TcpProxy.text(proxy.captured()).contains("northern"));
     }
 
     @ParameterizedTest
     @EnumSource(Level.class)
-    void what_was_recorded_and_is_sent_again_is_not_delivered_again(Level level) {
+    void replayed_datagrams_are_not_delivered_again(Level level) {
         link(level);
         once(PAYLOAD + " again");
         for (int times = 0; times < 3; times++) {
@@ -194,7 +194,7 @@ class WireAttackTest {
 
     @ParameterizedTest
     @EnumSource(Level.class)
-    void bits_that_change_on_the_wire_are_survived(Level level) {
+    void link_recovers_from_bits_flipped_on_the_wire(Level level) {
         link(level);
         Random random = new Random(11);
         AtomicInteger left = new AtomicInteger(20);
@@ -219,7 +219,7 @@ class WireAttackTest {
 
     @ParameterizedTest
     @EnumSource(Level.class)
-    void a_frame_that_a_stranger_puts_into_a_standing_stream_is_delivered_only_where_nothing_protects_it(Level level) {
+    void frame_injected_into_an_established_stream_is_delivered_only_on_an_unprotected_link(Level level) {
         link(level);
         proxy.send(next(frame("retreat")));
         if (level == Level.NONE) {
@@ -239,7 +239,7 @@ class WireAttackTest {
 
     @ParameterizedTest
     @EnumSource(Level.class)
-    void lengths_that_are_not_those_of_the_datagram_reach_no_log(Level level) {
+    void datagrams_with_a_wrong_frame_length_are_dropped_before_they_reach_the_log_buffer(Level level) {
         link(level);
         int[] lengths = {Integer.MAX_VALUE, Integer.MAX_VALUE - 40, 1 << 20, 4096, -1, Integer.MIN_VALUE, 31, 1};
         for (int length : lengths) {
@@ -260,7 +260,7 @@ class WireAttackTest {
 
     @ParameterizedTest
     @EnumSource(Level.class)
-    void padding_that_reaches_beyond_its_term_breaks_the_link_which_comes_back(Level level) {
+    void padding_beyond_the_term_buffer_breaks_the_link_and_the_link_reconnects(Level level) {
         link(level);
         byte[] padding = next(new byte[0]);
         new DataHeaderFlyweight(new UnsafeBuffer(padding))
@@ -276,7 +276,7 @@ class WireAttackTest {
     @ParameterizedTest
     @EnumSource(Level.class)
     @Tag("full")
-    void places_outside_the_log_and_floods_of_streams_that_nobody_asked_for_leave_nothing_behind(Level level) {
+    void invalid_term_offsets_and_floods_of_unsolicited_streams_leak_no_buffers(Level level) {
         link(level);
         long before = Nodes.counter(victim, "driver.bytes");
         for (int offset : new int[] {-32, Integer.MIN_VALUE, Integer.MAX_VALUE - 31, 1 << 30, (2 << 20) - 32, 7}) {
@@ -302,7 +302,7 @@ class WireAttackTest {
     }
 
     @Test
-    void a_datagram_that_is_lost_for_good_holds_a_protected_link_up_and_forges_nothing() {
+    void dropped_datagram_only_delays_a_protected_link_and_is_not_counted_as_a_forgery() {
         link(Level.ENCRYPTED);
         AtomicBoolean gone = new AtomicBoolean();
         proxy.change(bytes -> carriesData(bytes) && !gone.getAndSet(true) ? new byte[0] : bytes);

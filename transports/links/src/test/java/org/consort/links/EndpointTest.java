@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class EndpointTest {
 
     @Test
-    void addresses_are_read_and_written() {
+    void valid_addresses_are_parsed_and_formatted_and_invalid_addresses_are_rejected() {
         assertEquals(new Endpoint("a.b", 1), Endpoint.parse("a.b:1").orElseThrow());
         assertEquals("[::1]:7800", Endpoint.parse("[::1]:7800").orElseThrow().toString());
         for (String wrong : new String[] {"", ":1", "a", "a:", "a:x", "a:65536", "::1:7800", "[a]:1", "a:-1"}) {
@@ -17,7 +17,7 @@ class EndpointTest {
     }
 
     @Test
-    void numbers_are_told_from_names_without_asking_a_name_server() {
+    void ip_addresses_are_distinguished_from_host_names_without_a_dns_lookup() {
         assertEquals(
                 "127.0.0.1", new Endpoint("127.0.0.1", 1).number().orElseThrow().getHostAddress());
         assertEquals(

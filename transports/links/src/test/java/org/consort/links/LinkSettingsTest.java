@@ -28,7 +28,7 @@ class LinkSettingsTest {
     }
 
     @Test
-    void without_settings_it_listens_on_loopback_at_the_documented_port() {
+    void transport_listens_on_loopback_at_its_default_port_without_settings() {
         assertEquals("127.0.0.1:7700", read().bind().toString());
         assertEquals("127.0.0.1:7701", read().address(7701));
         assertEquals(1000, read().handshakeMillis());
@@ -44,7 +44,7 @@ class LinkSettingsTest {
     }
 
     @Test
-    void a_node_that_listens_everywhere_must_say_what_to_dial() {
+    void binding_to_a_wildcard_address_requires_an_advertised_address() {
         refused("set 'advertised'", "bind", "0.0.0.0");
         refused("set 'advertised'", "bind", "::");
         assertEquals(
@@ -57,7 +57,7 @@ class LinkSettingsTest {
     }
 
     @Test
-    void a_port_that_cannot_be_bound_is_told_with_the_remedy() {
+    void bind_error_names_the_setting_to_change() {
         String taken = read().cannotListen(new BindException("Address already in use"));
         String foreign = read().cannotListen(new BindException("Cannot assign requested address"));
 
@@ -66,7 +66,7 @@ class LinkSettingsTest {
     }
 
     @Test
-    void a_transport_adds_names_of_its_own() {
+    void transport_can_add_its_own_setting_names_to_the_common_names() {
         List<String> known = LinkSettings.with(List.of("pigeons"));
 
         assertTrue(known.contains("pigeons") && known.contains("bind") && known.contains("crash.evidence"));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class NetworkErrorsTest {
 
     @Test
-    void an_exception_without_a_message_is_described_all_the_same() {
+    void exception_without_a_useful_message_still_gets_a_description() {
         assertEquals("connection reset", NetworkErrors.describe(new IOException("connection reset")));
         assertEquals("IOException", NetworkErrors.describe(new IOException()));
         assertEquals(
@@ -23,14 +23,14 @@ class NetworkErrorsTest {
     }
 
     @Test
-    void a_timeout_or_a_missing_route_is_no_refusal() {
+    void timeout_or_missing_route_is_not_classified_as_connection_refused() {
         assertTrue(NetworkErrors.refused(new ConnectException("Connection refused")));
         assertFalse(NetworkErrors.refused(new ConnectException("connection timed out after 1000 ms")));
         assertFalse(NetworkErrors.refused(new NoRouteToHostException("No route to host")));
     }
 
     @Test
-    void the_root_cause_is_named_once() {
+    void description_includes_the_message_of_the_root_cause_exactly_once() {
         IOException root = new IOException("Too many open files");
         assertEquals(
                 "no channel: Too many open files",

@@ -15,7 +15,7 @@ class RateLimitedLogTest {
 
     /** The JDK's error for an invalid certificate quotes what the client has sent. */
     @Test
-    void a_client_can_neither_forge_a_line_nor_make_one_long() {
+    void client_supplied_text_cannot_inject_log_lines_and_is_truncated() {
         log.warn("invalid URI name:a\nERROR forged", "client");
         log.warn("x".repeat(40_000), "client");
 

@@ -24,7 +24,7 @@ class ReconnectorTest {
             owner);
 
     @Test
-    void who_is_not_known_to_be_dead_is_dialled_a_few_times_quickly() {
+    void peer_not_known_to_be_dead_gets_a_few_fast_retries_with_exponential_backoff() {
         reconnector.dialEagerly();
         for (int i = 0; i < 7; i++) {
             loop.runNext();
@@ -34,7 +34,7 @@ class ReconnectorTest {
     }
 
     @Test
-    void who_is_known_to_be_dead_is_dialled_as_seldom_as_anybody_else() {
+    void peer_known_to_be_dead_is_retried_only_at_the_normal_probe_interval() {
         owner.knows = true;
         reconnector.dialEagerly();
         loop.runNext();

@@ -18,13 +18,13 @@ class RejectionTest {
     }
 
     @Test
-    void another_member_that_means_this_one_or_only_asks_is_welcome() {
+    void handshake_from_another_member_that_expects_this_member_or_any_member_is_accepted() {
         assertEquals(Optional.empty(), checkIdentity(OTHER, Optional.of(SELF)));
         assertEquals(Optional.empty(), checkIdentity(OTHER, Optional.empty()));
     }
 
     @Test
-    void the_node_itself_its_name_and_whoever_means_another_are_not() {
+    void handshake_from_self_from_the_same_name_or_for_another_incarnation_is_rejected() {
         MemberId earlier = new MemberId("a", 1);
 
         assertEquals(Optional.of(ConnectFailure.SELF), checkIdentity(SELF, Optional.empty()));

@@ -32,7 +32,7 @@ class StaggeredDialTest implements DialAttempt.Outcome {
     }
 
     @Test
-    void a_peer_that_accepts_and_does_not_answer_gets_one_connection() {
+    void peer_that_accepts_the_connection_but_stays_silent_gets_no_second_connection() {
         dial.start();
         network.run(10_000);
 
@@ -41,7 +41,7 @@ class StaggeredDialTest implements DialAttempt.Outcome {
     }
 
     @Test
-    void it_connects_within_200_ms_after_the_network_is_back() {
+    void dial_connects_within_200_ms_after_the_network_recovers() {
         network.isCut = true;
         dial.start();
         network.run(401);
@@ -53,7 +53,7 @@ class StaggeredDialTest implements DialAttempt.Outcome {
     }
 
     @Test
-    void on_a_slow_network_the_first_attempt_continues_alone() {
+    void on_a_slow_network_the_first_attempt_wins_and_the_later_attempts_are_cancelled() {
         network.roundTripMillis = 700;
         dial.start();
         network.run(10_000);
@@ -63,7 +63,7 @@ class StaggeredDialTest implements DialAttempt.Outcome {
     }
 
     @Test
-    void attempts_are_bounded_and_a_timeout_ends_them_all_as_silence() {
+    void parallel_attempts_are_limited_and_one_timeout_fails_the_whole_dial_as_silent() {
         network.isCut = true;
         dial.start();
         network.run(60_000);

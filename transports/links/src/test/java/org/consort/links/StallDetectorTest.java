@@ -37,7 +37,7 @@ class StallDetectorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {500, 1200, 2100})
-    void a_link_is_replaced_as_soon_as_the_network_is_back(int millis) {
+    void stalled_link_is_replaced_as_soon_as_the_network_recovers(int millis) {
         cutFor(millis);
         assertEquals(List.of(), givenUp);
         network.run(101);
@@ -47,7 +47,7 @@ class StallDetectorTest {
     }
 
     @Test
-    void a_link_breaks_if_the_network_stays_away() {
+    void link_is_closed_if_the_network_stays_down() {
         cutFor(60_000);
 
         assertEquals(List.of("the peer's machine has not answered for 2000 ms"), givenUp);
@@ -73,7 +73,7 @@ class StallDetectorTest {
     }
 
     @Test
-    void a_link_breaks_if_only_probes_get_through() {
+    void link_is_closed_if_probes_get_through_but_data_does_not() {
         detector.sent();
         network.run(60_000);
 
@@ -83,7 +83,7 @@ class StallDetectorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 900})
-    void a_slow_network_keeps_its_link(int roundTripMillis) {
+    void link_on_a_slow_network_is_kept(int roundTripMillis) {
         network.roundTripMillis = roundTripMillis;
         for (int i = 0; i < 10; i++) {
             detector.sent();
@@ -104,7 +104,7 @@ class StallDetectorTest {
     }
 
     @Test
-    void one_old_report_does_not_save_a_link_that_is_still_stuck() {
+    void single_stale_progress_report_does_not_keep_a_stalled_link_open() {
         cutFor(1500);
         detector.progressed();
         network.run(101);
@@ -114,7 +114,7 @@ class StallDetectorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void a_link_that_makes_progress_stays_even_if_no_probe_gets_through(int reports) {
+    void link_that_makes_progress_is_kept_even_if_no_probe_gets_through(int reports) {
         network.isCut = true;
         detector.sent();
         for (int i = 0; i < reports; i++) {
@@ -128,7 +128,7 @@ class StallDetectorTest {
     }
 
     @Test
-    void a_refused_probe_alone_breaks_no_link() {
+    void refused_probe_alone_does_not_close_the_link() {
         network.refuses = true;
         detector.sent();
         network.run(9_000);

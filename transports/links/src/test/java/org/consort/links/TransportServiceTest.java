@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class TransportServiceTest {
 
     @Test
-    void the_bookkeeping_of_the_container_is_no_setting() {
+    void osgi_bookkeeping_properties_and_unset_values_are_not_passed_on_as_settings() {
         Map<String, Object> properties = Map.of(
                 "service.pid", "x",
                 "service.factoryPid", "y",

@@ -86,7 +86,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void oversized_lengths_in_a_handshake_are_refused_before_memory_is_taken() throws Exception {
+    void oversized_lengths_in_a_handshake_are_rejected_before_memory_is_allocated() throws Exception {
         ByteBuf hello = wire(request("g", new MemberId("evil", 1), B));
         for (int place : new int[] {6, 9, 12}) {
             try (Socket socket = dial()) {
@@ -98,7 +98,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void changed_bytes_in_a_handshake_never_do_harm() throws Exception {
+    void randomly_corrupted_handshakes_do_no_harm() throws Exception {
         Random random = new Random(7);
         for (int i = 0; i < 200; i++) {
             ByteBuf hello = wire(request("g", new MemberId("evil", 1), B));
@@ -114,7 +114,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void frames_before_the_answer_are_refused() throws Exception {
+    void frames_sent_before_the_handshake_response_are_rejected() throws Exception {
         try (Socket socket = dial()) {
             send(socket, Unpooled.wrappedBuffer(wire(request("g", new MemberId("evil", 1), B)), numbers(4, 1)));
             assertTrue(closed(socket));
@@ -123,7 +123,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void another_wire_version_is_told_both_versions() throws Exception {
+    void incompatible_wire_version_is_rejected_with_a_message_that_names_both_versions() throws Exception {
         try (Socket socket = dial()) {
             send(socket, wire(request("g", new MemberId("new", 1), B)).setByte(4, 9));
             HandshakeResponse response = response(socket);
@@ -145,7 +145,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void a_wrong_group_is_told_so() throws Exception {
+    void handshake_for_an_unknown_group_is_rejected_with_the_name_of_the_group() throws Exception {
         try (Socket socket = dial()) {
             send(socket, wire(request("nonesuch", new MemberId("lost", 1), B)));
             HandshakeResponse response = response(socket);
@@ -169,7 +169,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void a_frame_cut_off_by_the_end_is_counted() throws Exception {
+    void frame_truncated_by_the_end_of_the_connection_is_counted() throws Exception {
         try (Socket socket = standing()) {
             send(socket, numbers(1000, 1, 2, 3));
         }
@@ -178,7 +178,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void random_bytes_on_a_standing_link_break_it() throws Exception {
+    void random_bytes_on_an_established_link_close_the_link() throws Exception {
         Random random = new Random(11);
         for (int i = 0; i < 30; i++) {
             try (Socket socket = standing()) {
@@ -194,7 +194,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void bytes_one_at_a_time_make_whole_frames() throws Exception {
+    void bytes_received_one_at_a_time_are_reassembled_into_frames() throws Exception {
         try (Socket socket = standing()) {
             socket.setTcpNoDelay(true);
             for (byte next : ByteBufUtil.getBytes(numbers(4, 5, 0, 8, 1, 2))) {
@@ -207,7 +207,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void a_dialled_port_that_talks_nonsense_is_incompatible() throws Exception {
+    void dialled_port_that_replies_with_another_protocol_is_reported_as_incompatible() throws Exception {
         try (java.net.ServerSocket nonsense = new java.net.ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + nonsense.getLocalPort();
             a.thread().execute(() -> a.greet(address));
@@ -220,7 +220,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void a_dialled_port_that_says_nothing_is_silent() throws Exception {
+    void dialled_port_that_never_replies_is_reported_as_silent() throws Exception {
         try (java.net.ServerSocket mute = new java.net.ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + mute.getLocalPort();
             b.thread().execute(() -> b.greet(address));

@@ -52,7 +52,7 @@ class CertificateIdentityTest {
     }
 
     @Test
-    void a_certificate_of_the_name_is_believed() {
+    void signature_is_accepted_for_each_name_in_the_certificate() {
         assertDoesNotThrow(() -> a.check("b", WHAT, b.sign(WHAT)));
         assertDoesNotThrow(() -> a.check("other-b", WHAT, b.sign(WHAT)));
         assertDoesNotThrow(() -> b.certificates().requireName("other-b"));
@@ -63,7 +63,7 @@ class CertificateIdentityTest {
     }
 
     @Test
-    void another_name_another_text_and_another_signature_are_denied() {
+    void wrong_name_wrong_message_or_corrupted_signature_is_denied() {
         assertTrue(denial(a, "a", b.sign(WHAT)).contains("other-b"));
         denial(a, "b", b.sign(new byte[] {1, 2, 4}));
         byte[] sent = b.sign(WHAT);
@@ -72,7 +72,7 @@ class CertificateIdentityTest {
     }
 
     @Test
-    void what_is_cut_off_or_makes_no_sense_is_denied() {
+    void truncated_or_malformed_signature_data_is_denied() {
         byte[] sent = b.sign(WHAT);
         for (int length = 0; length < sent.length; length += length < 16 ? 1 : 13) {
             denial(a, "b", Arrays.copyOf(sent, length));
@@ -89,7 +89,7 @@ class CertificateIdentityTest {
     }
 
     @Test
-    void a_certificate_that_has_ended_or_not_begun_is_denied() {
+    void expired_or_not_yet_valid_certificate_is_denied() {
         CertificateIdentity ended =
                 identity(authority, "ended", as -> as.notAfter(Instant.now().minusSeconds(60)));
         CertificateIdentity early =
@@ -99,13 +99,13 @@ class CertificateIdentityTest {
     }
 
     @Test
-    void another_authority_is_denied_even_of_the_same_name() {
+    void certificate_from_an_untrusted_authority_with_the_same_name_is_denied() {
         Authority other = new Authority(folder.resolve("elsewhere"), "authority");
         assertTrue(denial(a, "b", identity(other, "b", as -> as).sign(WHAT)).contains("not trusted"));
     }
 
     @Test
-    void a_member_signs_no_certificates() {
+    void certificate_issued_by_a_member_instead_of_the_authority_is_denied() {
         Authority member = new Authority(folder.resolve("forged"), "b");
         CertificateIdentity forged = new CertificateIdentity(
                 Certificates.read(member.member("c"), authority.trusted(), authority.password()));
@@ -114,7 +114,7 @@ class CertificateIdentityTest {
 
     @Test
     @Tag("full")
-    void keys_of_kind_rsa_are_known() {
+    void rsa_keys_are_supported() {
         Authority rsa = new Authority(folder.resolve("rsa"), "rsa-authority", Algorithm.rsa2048);
         CertificateIdentity c = identity(rsa, "c", as -> as);
         CertificateIdentity d = identity(rsa, "d", as -> as);
@@ -124,7 +124,7 @@ class CertificateIdentityTest {
     }
 
     @Test
-    void a_key_store_that_is_none_is_refused() throws IOException {
+    void missing_key_store_wrong_password_or_swapped_stores_are_rejected() throws IOException {
         Path keys = folder.resolve("a.p12");
         Path another = Files.copy(authority.password(), folder.resolve("another"), StandardCopyOption.COPY_ATTRIBUTES);
         Files.writeString(another, "another");

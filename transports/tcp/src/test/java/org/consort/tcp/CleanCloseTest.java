@@ -64,7 +64,7 @@ class CleanCloseTest extends CleanCloseContract {
     @ParameterizedTest
     @ValueSource(strings = {"auto", "nio", "tls"})
     @Tag("full")
-    void opening_and_closing_again_and_again_leaves_nothing(String way) {
+    void repeated_opening_and_closing_leaks_no_resources(String way) {
         Map<String, String> settings = settings(way);
         int rounds = way.equals("tls") ? 6 : 20;
         for (int round = 0; round < rounds; round++) {

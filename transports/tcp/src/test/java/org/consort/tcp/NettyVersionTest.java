@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class NettyVersionTest {
 
     @Test
-    void the_tests_run_on_the_intended_version() {
+    void tests_run_on_the_intended_netty_version() {
         for (String part : List.of("common", "buffer", "handler", "transport", "transport-classes-epoll")) {
             Version version = Version.identify().get("netty-" + part);
             assertTrue(

@@ -142,13 +142,13 @@ class SecureLinkAttackTest {
     }
 
     @Test
-    void nobody_on_the_wire_reads_what_is_encrypted() {
+    void encrypted_payload_is_not_visible_on_the_wire() {
         sendText(encrypted(), 1);
         assertFalse(proxy.hasCaptured(PAYLOAD) || proxy.hasCaptured("northern"));
     }
 
     @Test
-    void somebody_on_the_wire_reads_what_is_only_authenticated() {
+    void payload_that_is_only_authenticated_is_visible_on_the_wire() {
         sendText(
                 link(SecureTransports.authenticated(friend, SECRET), SecureTransports.authenticated(victim, SECRET)),
                 1);
@@ -156,7 +156,7 @@ class SecureLinkAttackTest {
     }
 
     @Test
-    void a_bit_that_changes_on_the_wire_is_counted_and_cuts_the_link_which_comes_back() {
+    void flipped_bit_on_the_wire_is_counted_and_closes_the_link_which_then_reconnects() {
         Channel a = encrypted();
         sendText(a, 1);
         proxy.corruptNext();
@@ -170,7 +170,7 @@ class SecureLinkAttackTest {
     }
 
     @Test
-    void a_recorded_session_gets_no_link_and_hears_no_name() throws IOException {
+    void replayed_session_gets_no_link_and_learns_no_member_name() throws IOException {
         Channel a = encrypted();
         sendText(a, 1);
         byte[] session = TcpProxy.text(proxy.captured()).getBytes(StandardCharsets.ISO_8859_1);
@@ -189,7 +189,7 @@ class SecureLinkAttackTest {
     }
 
     @Test
-    void a_stranger_in_the_name_of_a_member_does_not_replace_its_link() throws IOException {
+    void attacker_that_impersonates_a_member_does_not_replace_the_link_of_that_member() throws IOException {
         Channel a = encrypted();
         try (Socket socket = challenged()) {
             byte[] proof = WireFormat.HANDSHAKE.request(HandshakeFraming.body(MessageType.PROOF, new byte[32]));
@@ -203,7 +203,7 @@ class SecureLinkAttackTest {
     }
 
     @Test
-    void proofs_of_wrong_lengths_are_closed_without_an_answer() throws IOException {
+    void proof_with_an_invalid_length_closes_the_connection_without_a_response() throws IOException {
         Channel a = encrypted();
         int[] lengths = {0xffff, 0x8000, HandshakeFraming.PROOF_LIMIT_BYTES + 1, 0};
         for (int length : lengths) {
@@ -219,7 +219,7 @@ class SecureLinkAttackTest {
     }
 
     @Test
-    void who_does_not_answer_a_challenge_in_time_is_cut_off() throws IOException {
+    void client_that_does_not_answer_the_challenge_in_time_is_disconnected() throws IOException {
         Channel a = encrypted();
         try (Socket silent = challenged();
                 Socket slow = challenged()) {
@@ -232,7 +232,7 @@ class SecureLinkAttackTest {
     }
 
     @Test
-    void a_flood_of_unanswered_challenges_is_bounded_and_ends() throws IOException {
+    void connections_in_a_flood_of_unanswered_challenges_are_limited_or_time_out() throws IOException {
         Channel a = encrypted();
         byte[] hello = recorded(0);
         Socket[] sockets = new Socket[700];
@@ -260,7 +260,7 @@ class SecureLinkAttackTest {
     }
 
     @Test
-    void who_answers_in_the_name_of_the_dialling_node_itself_is_not_believed() throws IOException {
+    void unauthenticated_response_that_claims_the_identity_of_the_dialling_node_is_not_trusted() throws IOException {
         Channel a = encrypted();
         for (ConnectFailure claimed :
                 List.of(ConnectFailure.SELF, ConnectFailure.SAME_NAME, ConnectFailure.OTHER_MEMBER)) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class SendBufferTest {
 
     @Test
-    void a_block_that_netty_watches_is_not_kept() {
+    void buffer_tracked_by_the_netty_leak_detector_is_not_reused() {
         Level level = ResourceLeakDetector.getLevel();
         List<ByteBuf> sent = new ArrayList<>();
         SendBuffer buffer;
@@ -35,7 +35,7 @@ class SendBufferTest {
     }
 
     @Test
-    void without_memory_for_another_block_the_last_one_stays_whole() {
+    void failed_allocation_of_the_next_buffer_leaves_the_current_buffer_usable_and_leaks_nothing() {
         List<ByteBuf> sent = new ArrayList<>();
         Memory memory = new Memory();
         SendBuffer buffer = new SendBuffer(memory, sent::add);

@@ -81,7 +81,7 @@ class SignedCrashReportTest {
     }
 
     @Test
-    void a_report_that_its_member_has_signed_arrives() {
+    void report_signed_by_its_own_member_is_accepted() {
         accepted(report(Nodes.tls(authority, authority.member("a")), CONTENT));
         atB.until("reported a#1 over");
     }
@@ -110,7 +110,7 @@ class SignedCrashReportTest {
     }
 
     @Test
-    void a_report_in_which_a_byte_was_changed_does_not_arrive() {
+    void report_with_a_modified_byte_is_not_accepted() {
         byte[] report = signedWith(authority, authority.member("a"));
         int reportEnd = report(Map.of(), CONTENT).length + 1 + Short.BYTES;
         for (int i = HandshakeFraming.HEADER_BYTES; i < reportEnd; i++) {
@@ -129,7 +129,7 @@ class SignedCrashReportTest {
 
     @Test
     @Tag("full")
-    void a_long_report_with_a_long_chain_arrives() {
+    void maximum_size_report_with_a_large_certificate_chain_is_accepted() {
         Authority rsa = new Authority(folder.resolve("rsa"), "authority", Algorithm.rsa4096);
         Path keys = rsa.member("a", as -> {
             for (int i = 0; i < 400; i++) {
@@ -147,7 +147,7 @@ class SignedCrashReportTest {
 
     @Test
     @Tag("full")
-    void certificates_that_are_replaced_sign_and_decide_from_then_on() throws IOException {
+    void replaced_certificates_are_used_for_signing_and_verifying_from_then_on() throws IOException {
         try (TcpTransport a = Nodes.open(Nodes.tls(authority, authority.member("a")))) {
             Channel channel = open(a, A, Nodes.recorder());
             byte[] old = channel.crashReport(CONTENT).orElseThrow();

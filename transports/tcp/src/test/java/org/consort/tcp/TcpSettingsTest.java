@@ -32,13 +32,13 @@ class TcpSettingsTest {
     }
 
     @Test
-    void without_settings_it_listens_on_loopback_at_the_documented_port() {
+    void transport_listens_on_loopback_at_the_documented_port_by_default() {
         assertEquals(new Endpoint("127.0.0.1", 7800), read().links().bind());
         assertEquals("127.0.0.1:7800", read().links().address(7800));
     }
 
     @Test
-    void an_unknown_setting_is_answered_with_the_nearest_known_one() {
+    void unknown_setting_is_rejected_with_the_closest_known_name() {
         refused("'prot'; closest match: 'port'", "prot", "7800");
         refused("closest match: 'crash.evidence'", "crash.evidense", "true");
     }
@@ -53,7 +53,7 @@ class TcpSettingsTest {
     }
 
     @Test
-    void tls_needs_all_of_its_files_and_protects_a_port_that_others_reach() {
+    void tls_requires_all_its_file_settings_and_makes_a_public_port_count_as_protected() {
         String[] open = {"bind", "0.0.0.0", "advertised", "a"};
         String[] secured = Arrays.copyOf(open, 10);
         List<String> names = TlsFiles.KNOWN;
@@ -68,7 +68,7 @@ class TcpSettingsTest {
     }
 
     @Test
-    void a_port_in_use_is_named_with_the_remedy() {
+    void error_for_a_port_in_use_names_the_port_and_the_cause() {
         TcpTransport first = Nodes.open(Map.of());
         String port = first.address().substring(first.address().lastIndexOf(':') + 1);
         for (String io : new String[] {"auto", "nio"}) {
@@ -80,7 +80,7 @@ class TcpSettingsTest {
     }
 
     @Test
-    void an_address_of_another_machine_is_named_with_the_remedy() {
+    void binding_to_an_address_of_another_machine_fails_with_a_suggested_fix() {
         for (String io : new String[] {"auto", "nio"}) {
             String said = assertThrows(
                             UncheckedIOException.class, () -> Nodes.open(Map.of("bind", "192.0.2.1", "io", io)))
@@ -90,7 +90,7 @@ class TcpSettingsTest {
     }
 
     @Test
-    void a_plain_jvm_finds_the_factory() {
+    void service_loader_finds_the_tcp_transport_factory() {
         assertTrue(ServiceLoader.load(TransportFactory.class).stream()
                 .anyMatch(provider -> provider.get().type().equals("tcp")));
     }

@@ -152,7 +152,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void nobody_on_the_wire_reads_a_payload_or_a_name() {
+    void payloads_and_names_are_not_visible_on_the_wire() {
         assertLinkIsUp();
         for (String secret : new String[] {PAYLOAD, "northern", A.name(), B.name(), GROUP, "authority"}) {
             assertFalse(proxy.hasCaptured(secret), secret);
@@ -160,7 +160,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void a_bit_that_changes_on_the_wire_cuts_the_link_which_comes_back() {
+    void flipped_bit_on_the_wire_closes_the_link_which_then_reconnects() {
         proxy.corruptNext();
         a.thread().execute(() -> a.offer(B, new Frame().putCopy(ByteBuffer.allocate(100))));
         atB.until("inDown " + A);
@@ -169,7 +169,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void a_certificate_of_another_authority_is_denied_even_of_the_same_name() {
+    void certificate_from_an_untrusted_authority_with_the_same_name_is_denied() {
         Path keys = other.member(A.name());
         Map<String, String> tls = new HashMap<>(Nodes.tls(other, keys));
         tls.put("tls.truststore", authority.trusted().toString());
@@ -177,7 +177,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void a_certificate_that_has_ended_is_denied() {
+    void expired_certificate_is_denied() {
         Authority theirs = authority;
         Path keys = theirs.member(
                 "ended", as -> as.addSanDnsName(A.name()).notAfter(Instant.now().minusSeconds(60)));
@@ -185,7 +185,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void who_believes_nobody_there_greets_nobody() {
+    void client_that_does_not_trust_the_server_certificate_reports_the_connection_as_denied() {
         RecordingHandler heard = Nodes.recorder();
         try (TcpTransport stranger = node(Nodes.tls(other, other.member(A.name())))) {
             Channel channel = open(stranger, A, heard);
@@ -196,14 +196,14 @@ class TlsAttackTest {
     }
 
     @Test
-    void a_node_takes_no_name_that_its_certificate_has_not() {
+    void node_cannot_open_a_channel_under_a_name_that_its_certificate_lacks() {
         IllegalArgumentException why =
                 assertThrows(IllegalArgumentException.class, () -> open(friend, new MemberId("eve", 1), atA));
         assertTrue(String.valueOf(why.getMessage()).contains(A.name()), why::getMessage);
     }
 
     @Test
-    void who_speaks_in_the_name_of_another_member_hears_of_nobody() throws IOException {
+    void client_that_impersonates_another_member_is_denied_and_learns_no_member_name() throws IOException {
         try (SSLSocket mallory = RawTls.dial(port(victim), authority, "mallory")) {
             mallory.getOutputStream().write(helloFrom(A));
             String heard = new String(mallory.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
@@ -215,7 +215,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void who_answers_in_the_name_of_another_member_is_not_believed() throws IOException {
+    void server_that_impersonates_another_member_is_denied() throws IOException {
         try (ServerSocket liar = RawTls.listen(authority, "mallory")) {
             String address = "127.0.0.1:" + liar.getLocalPort();
             a.thread().execute(() -> a.greet(address));
@@ -231,7 +231,7 @@ class TlsAttackTest {
 
     /** The explanation is logged, and it quotes the certificate. */
     @Test
-    void who_answers_can_not_put_a_line_break_into_the_explanation() throws IOException {
+    void server_certificate_cannot_inject_a_line_break_into_the_reason_for_a_denial() throws IOException {
         authority.member("forger", as -> as.subject("CN=mallory\\0AERROR forged"));
         RecordingHandler explanations = new RecordingHandler(Nodes.AWAIT) {
             @Override
@@ -252,7 +252,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void who_shows_no_certificate_is_denied_before_he_is_answered() throws IOException {
+    void client_without_a_certificate_is_denied_before_it_gets_a_response() throws IOException {
         try (SSLSocket nobody = RawTls.dial(port(victim), authority, "")) {
             nobody.getOutputStream().write(helloFrom(A));
             assertThrows(IOException.class, () -> nobody.getInputStream().read());
@@ -272,7 +272,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void plain_and_tls_tell_each_other_what_is_wrong() {
+    void plain_and_tls_transports_report_each_other_as_incompatible() {
         RecordingHandler heard = Nodes.recorder();
         try (TcpTransport plain = Nodes.open(Map.of())) {
             Channel channel = open(plain, new MemberId("carol", 1), heard);
@@ -287,7 +287,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void who_breaks_off_in_the_middle_is_counted() throws IOException {
+    void connection_reset_during_the_tls_handshake_is_counted_as_a_bad_handshake() throws IOException {
         try (Socket socket = ForeignProcess.dial(victim.address())) {
             socket.getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1});
             socket.setSoLinger(true, 0);
@@ -297,7 +297,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void records_of_nonsense_and_of_more_bytes_than_there_may_be_are_closed() throws IOException {
+    void malformed_or_oversized_tls_records_close_the_connection() throws IOException {
         for (int length : new int[] {0xffff, 0x8000, 600, 0}) {
             try (Socket socket = ForeignProcess.dial(victim.address())) {
                 byte[] record = new byte[5 + length];
@@ -312,7 +312,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void a_flood_of_half_handshakes_is_bounded_and_ends() throws IOException {
+    void connections_in_a_flood_of_incomplete_handshakes_are_limited_or_time_out() throws IOException {
         Socket[] sockets = new Socket[600];
         for (int i = 0; i < sockets.length; i++) {
             sockets[i] = ForeignProcess.dial(victim.address());
@@ -333,7 +333,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void renewed_certificates_are_taken_for_new_links_and_leave_the_old_ones_alone() {
+    void renewed_certificate_is_used_for_new_links_and_existing_links_stay_up() {
         String before = String.valueOf(victim.statistics().text("tls.valid.until"));
         authority.member(B.name(), as -> as.notAfter(Instant.parse("2100-01-01T00:00:00Z")));
         Nodes.until(

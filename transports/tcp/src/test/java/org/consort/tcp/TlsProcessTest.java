@@ -33,5 +33,5 @@ class TlsProcessTest extends ProcessContract {
 
     /** This does not hold here: the JVM's TLS creates garbage with each record. */
     @Override
-    protected void small_frames_cost_no_garbage_neither_where_they_are_sent_nor_where_they_are_received() {}
+    protected void small_frames_allocate_no_garbage_at_the_sender_or_the_receiver() {}
 }

@@ -48,7 +48,7 @@ class TlsSecurityLevelTest {
     }
 
     @Test
-    void a_node_with_a_certificate_and_a_secret_requires_both() {
+    void node_with_a_certificate_and_a_secret_requires_both_from_its_peers() {
         Member a = member("a", open -> SecureTransports.encrypted(open, "right"));
 
         assertDenyEachOther(a, member("stranger", SecureTransports::unprotected));

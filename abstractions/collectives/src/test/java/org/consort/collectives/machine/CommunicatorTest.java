@@ -193,7 +193,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void a_member_stays_new_until_an_operation_has_completed() {
+    void rank_is_reported_as_new_until_an_operation_has_completed() {
         List<Communicator> second = results(start(2, FailureMode.REBUILD), Communicator::recover);
         assertEquals(Set.of(0, 1), second.get(0).newRanks());
         results(second, Communicator::barrier);
@@ -202,7 +202,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void a_spare_learns_that_the_job_has_ended() {
+    void join_of_a_waiting_spare_member_is_rejected_when_the_job_ends() {
         List<Communicator> members = start(1, FailureMode.REBUILD);
         CompletableFuture<Communicator> spare = join("b", 1, FailureMode.REBUILD);
         // The commands of a member stay in order.
@@ -215,7 +215,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void chunks_wait_while_the_application_fills_the_same_link() {
+    void broadcast_completes_while_application_messages_saturate_the_same_link() {
         List<Communicator> members = start(2, FailureMode.ABORT);
         consort.group("b").registerReceiver(message -> {});
         CompletableFuture<byte[]> received = members.get(1).broadcast(new byte[0], 0);
@@ -240,7 +240,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void shrink_closes_the_gap() {
+    void shrink_mode_renumbers_the_survivors_without_a_gap() {
         List<Communicator> next = results(survivorsOfB(4, FailureMode.SHRINK), Communicator::recover);
         assertEquals(List.of(0, 1, 2), next.stream().map(Communicator::rank).toList());
         assertEquals(3, next.get(0).size());
@@ -248,7 +248,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void blank_leaves_the_rank_empty() {
+    void blank_mode_leaves_the_rank_of_the_failed_member_empty() {
         List<Communicator> next = results(survivorsOfB(4, FailureMode.BLANK), Communicator::recover);
         assertEquals(List.of(0, 2, 3), next.stream().map(Communicator::rank).toList());
         assertEquals(4, next.get(0).size());
@@ -257,7 +257,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void rebuild_waits_for_a_joiner_and_gives_it_the_rank() {
+    void rebuild_mode_waits_for_a_joiner_and_gives_it_the_vacant_rank() {
         List<Communicator> survivors = survivorsOfB(3, FailureMode.REBUILD);
         List<CompletableFuture<Communicator>> recovering =
                 survivors.stream().map(Communicator::recover).toList();
@@ -271,14 +271,14 @@ class CommunicatorTest {
     }
 
     @Test
-    void abort_ends_the_communicator_and_frees_its_name() {
+    void abort_mode_ends_the_communicator_and_frees_its_name() {
         List<Communicator> survivors = survivorsOfB(3, FailureMode.ABORT);
         assertSameRejection(CollectiveError.ABORTED, "rank 1 (b)", outcomes(survivors, Communicator::recover));
         assertEquals(1, join("a", 1, FailureMode.SHRINK).join().size());
     }
 
     @Test
-    void a_member_that_was_excluded_does_not_know_the_outcome() {
+    void operations_of_an_excluded_member_have_an_unknown_outcome() {
         List<Communicator> members = start(3, FailureMode.SHRINK);
         consort.pause("c");
         CompletableFuture<Void> paused = members.get(2).barrier();
@@ -291,7 +291,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void different_calls_fail_at_all_members_instead_of_hanging() {
+    void mismatched_calls_fail_at_all_members_instead_of_hanging() {
         List<Communicator> members = start(3, FailureMode.SHRINK);
         assertSameRejection(
                 CollectiveError.MISMATCH,
@@ -301,7 +301,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void a_caller_that_gives_up_revokes_the_communicator() {
+    void cancelling_an_operation_revokes_the_communicator() {
         List<Communicator> members = start(3, FailureMode.SHRINK);
         CompletableFuture<Void> waiting = members.get(1).barrier();
         members.get(0).barrier().cancel(false);
@@ -314,7 +314,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void recover_without_a_failure_revokes_first() {
+    void recover_without_a_prior_failure_revokes_the_old_communicator() {
         List<Communicator> members = start(2, FailureMode.BLANK);
         CompletableFuture<Communicator> first = members.get(0).recover();
         assertTrue(Outcome.of(members.get(1).barrier()).join().isRejected(CollectiveError.REVOKED));
@@ -323,7 +323,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void a_join_that_can_not_succeed_is_rejected() {
+    void duplicate_mismatched_or_late_join_is_rejected() {
         start(2, FailureMode.SHRINK);
         assertInstanceOf(
                 Outcome.NotExecuted.class,

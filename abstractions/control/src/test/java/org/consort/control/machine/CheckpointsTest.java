@@ -27,7 +27,7 @@ class CheckpointsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {Recorder.LOOSE, Recorder.LINES})
-    void the_state_outlives_all_handlers_in_bounded_memory(String type) {
+    void state_stays_bounded_and_survives_the_crash_of_all_members_with_handlers(String type) {
         commit(a, type, 100);
 
         assertTrue(c.save().length < a.save().length + 1000, "the backlog was not trimmed");
@@ -36,7 +36,7 @@ class CheckpointsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {Recorder.LOOSE, Recorder.LINES})
-    void the_state_outlives_a_handler_whose_last_snapshot_fails(String type) {
+    void state_is_kept_if_the_final_snapshot_of_a_closed_handler_fails(String type) {
         for (int changes : List.of(1, 50)) {
             commit(a, type, changes);
             a.handler(type).snapshotFails = true;
@@ -53,7 +53,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void changes_are_refused_with_the_reason_until_a_checkpoint_succeeds() {
+    void full_backlog_rejects_changes_with_the_cause_until_a_checkpoint_succeeds() {
         a.handler(Recorder.LINES).snapshotFails = true;
         commit(a, Recorder.LINES, 31);
 
@@ -71,7 +71,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void the_condition_for_a_failed_checkpoint_ends_when_the_handler_is_closed() {
+    void degraded_condition_of_a_failed_checkpoint_is_cleared_when_the_handler_is_closed() {
         a.handler(Recorder.LINES).snapshotFails = true;
         commit(a, Recorder.LINES, 10);
         assertEquals(1, a.conditions().size());
@@ -84,7 +84,7 @@ class CheckpointsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dies", "is updated", "hangs"})
-    void another_member_takes_over_from_a_writer_that(String fault) {
+    void another_member_takes_over_the_checkpoint_if_its_writer_dies_is_updated_or_hangs(String fault) {
         commit(a, Recorder.LOOSE, 2);
         a.control().submit(Change.of(Recorder.LOOSE, "fail@b").at(Target.members("b")));
         log.orderAll();
@@ -109,7 +109,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void chunks_shrink_to_the_limit_for_messages() {
+    void checkpoint_chunks_shrink_to_fit_the_message_size_limit() {
         a.messageLimitBytes = 50;
         for (int i = 0; i < 60; i++) {
             commit(a, Recorder.LINES, 1);
@@ -120,7 +120,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void a_late_handler_of_the_other_kind_gets_more_changes_than_may_be_queued() {
+    void late_voting_handler_replays_more_inline_changes_than_the_queue_limit() {
         TestLog large = TestLog.of("a").withHandlers();
         large.unchecked = true;
         TestMember late = large.join("b", large.get("a"));

@@ -33,7 +33,7 @@ class ClosedHandlersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {Recorder.LOOSE, Recorder.LINES})
-    void the_successor_continues_with_the_state_and_repeats_no_commit(String type) throws InterruptedException {
+    void replacement_handler_inherits_the_state_and_repeats_no_commit(String type) throws InterruptedException {
         runBeside(commitOneChange(type), log::settle);
 
         assertSuccessorHasTheChange(a, type);
@@ -41,7 +41,7 @@ class ClosedHandlersTest {
     }
 
     @Test
-    void a_second_close_waits_too() throws InterruptedException {
+    void second_close_also_waits_for_the_final_calls_to_the_handler() throws InterruptedException {
         Runnable deactivate = commitOneChange(Recorder.LOOSE);
         ThreadRole.EVENT_LOOP.run(first.registration::close);
 
@@ -52,7 +52,7 @@ class ClosedHandlersTest {
 
     @Test
     @Tag("full")
-    void after_the_wait_neither_a_snapshot_nor_a_vote_counts() {
+    void handler_is_not_asked_for_a_snapshot_or_a_vote_after_close_has_timed_out() {
         Runnable deactivate = commitOneChange(Recorder.LOOSE);
         a.control().submit(Change.of(Recorder.LOOSE, "two"));
         log.orderAll();
@@ -65,7 +65,7 @@ class ClosedHandlersTest {
     }
 
     @Test
-    void a_member_that_has_ended_still_makes_its_last_calls_first() throws Exception {
+    void close_waits_for_the_pending_handler_calls_of_an_excluded_member() throws Exception {
         Runnable deactivate = commitOneChange(Recorder.LOOSE);
         log.join("b", a);
         log.settle();
@@ -83,7 +83,7 @@ class ClosedHandlersTest {
 
     @Test
     @Tag("full")
-    void a_handler_that_fails_after_the_wait_does_not_eject_its_member() {
+    void handler_that_fails_after_close_has_timed_out_does_not_eject_its_member() {
         Registration registration = a.control().register("cleared", new ChangeHandler() {
             @Override
             public ByteBuffer prepare(ChangeExecution execution) {
@@ -109,7 +109,7 @@ class ClosedHandlersTest {
     }
 
     @Test
-    void a_handler_does_not_wait_for_itself() {
+    void handler_that_closes_its_own_registration_does_not_block() {
         Registration[] own = new Registration[1];
         own[0] = a.control().register("once", (ChangeHandler) execution -> {
             own[0].close();

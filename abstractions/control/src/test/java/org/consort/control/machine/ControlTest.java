@@ -51,7 +51,7 @@ class ControlTest {
     }
 
     @Test
-    void executes_where_the_condition_holds_and_commits_everywhere() {
+    void change_is_prepared_at_members_that_match_the_filter_and_committed_everywhere() {
         Decision decision = decide(change("x").at(Target.where("role=worker and not name=a")));
 
         assertEquals(List.of("b"), names(decision));
@@ -59,7 +59,7 @@ class ControlTest {
     }
 
     @Test
-    void counts_a_named_member_that_is_not_there_as_lost() {
+    void named_target_that_is_not_in_the_view_counts_as_lost() {
         Change change = change("x").at(Target.members("a", "zoe"));
 
         assertEquals("ROLLED_BACK SUCCEEDED LOST", summary(decide(change)));
@@ -72,7 +72,7 @@ class ControlTest {
     }
 
     @Test
-    void tells_a_type_missing_at_a_target_as_a_failed_result() {
+    void target_without_a_handler_for_the_type_has_a_failed_result() {
         TestMember a = log.get("a");
         var registration = a.register("only-at-a", new Recorder(Recorder.LOOSE, "a"));
         Decision decision = decide(Change.of("only-at-a", "x").decidedBy(CommitRule.any()));
@@ -104,7 +104,7 @@ class ControlTest {
     }
 
     @Test
-    void a_target_that_left_stays_lost_though_its_answer_comes_later() {
+    void target_that_left_stays_lost_even_if_its_answer_arrives_later() {
         CompletableFuture<Outcome<Decision>> conclusion = submit(change("x").decidedBy(CommitRule.majority()));
         log.orderAll();
         log.members.values().forEach(TestMember::step);
@@ -147,7 +147,7 @@ class ControlTest {
     }
 
     @Test
-    void lets_a_registered_function_decide_by_all_results() {
+    void registered_decision_function_decides_from_the_results_of_all_targets() {
         log.get("b")
                 .control()
                 .register(
@@ -165,7 +165,7 @@ class ControlTest {
     }
 
     @Test
-    void expires_when_nobody_knows_the_function() {
+    void change_expires_if_no_member_has_registered_its_decision_function() {
         CompletableFuture<Outcome<Decision>> conclusion = submit(change("x").decidedBy(CommitRule.named("unheard-of")));
         log.settle();
         assertFalse(conclusion.isDone());
@@ -185,7 +185,7 @@ class ControlTest {
     }
 
     @Test
-    void a_change_that_is_refused_after_the_group_has_split_has_an_unknown_outcome() {
+    void change_rejected_after_a_timeline_change_has_an_unknown_outcome() {
         log.unchecked = true;
         for (int i = 0; i < Limits.PENDING; i++) {
             submit(Change.of(Recorder.LOOSE, "x" + i).at(Target.members("a")));
@@ -198,7 +198,7 @@ class ControlTest {
     }
 
     @Test
-    void refuses_more_changes_than_it_keeps_open() {
+    void changes_beyond_the_limit_of_pending_changes_are_rejected_as_busy() {
         log.unchecked = true;
         List<CompletableFuture<Outcome<Decision>>> all = new ArrayList<>();
         for (int i = 0; i <= Limits.PENDING; i++) {
@@ -216,7 +216,7 @@ class ControlTest {
 
     @Test
     @Tag("full")
-    void a_member_whose_handler_never_ends_refuses_to_prepare_more_and_at_last_asks_to_go() {
+    void member_with_a_stuck_handler_refuses_to_prepare_and_finally_ejects_itself() {
         log.unchecked = true;
         TestMember b = log.get("b");
         for (int i = 0; i <= 2 * Limits.STEPS + 2; i++) {
@@ -236,7 +236,7 @@ class ControlTest {
     }
 
     @Test
-    void a_member_that_runs_out_of_memory_while_it_commits_asks_for_the_state_anew() {
+    void member_that_runs_out_of_memory_during_a_commit_ejects_itself() {
         submit(change("starve@b"));
         log.settle();
 
@@ -247,7 +247,7 @@ class ControlTest {
     }
 
     @Test
-    void a_member_whose_handlers_are_far_behind_has_a_condition_until_they_have_caught_up() {
+    void member_reports_a_condition_while_its_handlers_lag_far_behind() {
         TestMember a = log.get("a");
         for (int i = 0; i <= Limits.STEPS; i++) {
             // No worker runs these steps before the cluster settles.
@@ -296,7 +296,7 @@ class ControlTest {
     }
 
     @Test
-    void runs_conflicting_changes_one_after_another_and_others_at_once() {
+    void conflicting_changes_run_sequentially_and_independent_changes_concurrently() {
         submit(Change.of(Recorder.CELLS, "k=1"));
         submit(Change.of(Recorder.CELLS, "k=2"));
         submit(Change.of(Recorder.CELLS, "other=1"));
@@ -312,7 +312,7 @@ class ControlTest {
     }
 
     @Test
-    void executes_inline_changes_with_nothing_but_their_own_entry() {
+    void inline_change_needs_only_one_log_entry() {
         int before = log.events.size();
         CompletableFuture<Outcome<Decision>> conclusion = submit(Change.of(Recorder.LINES, "one line"));
         log.settle();
@@ -325,7 +325,7 @@ class ControlTest {
     }
 
     @Test
-    void takes_null_for_an_empty_result() {
+    void null_returned_by_a_handler_is_treated_as_an_empty_result() {
         log.members.values().forEach(member -> {
             member.control().register("inline", (InlineHandler) execution -> null);
             member.control().register("voted", (ChangeHandler) execution -> null);
@@ -341,7 +341,7 @@ class ControlTest {
      * for that.
      */
     @Test
-    void a_checked_exception_that_is_not_declared_is_a_failed_result() {
+    void undeclared_checked_exception_from_a_handler_becomes_a_failed_result() {
         log.members
                 .values()
                 .forEach(member -> member.control().register("inline", (InlineHandler) execution -> {
@@ -362,7 +362,7 @@ class ControlTest {
     }
 
     @Test
-    void compares_the_heads_of_all_members_at_one_place() {
+    void history_heads_of_all_members_are_compared_at_the_same_log_position() {
         decide(change("x"));
         CompletableFuture<Outcome<Decision>> conclusion =
                 Outcome.of(log.get("b").control().compareHeads());
@@ -375,7 +375,7 @@ class ControlTest {
     }
 
     @Test
-    void tells_callers_that_the_outcome_is_unknown_when_it_stops() {
+    void pending_change_has_an_unknown_outcome_when_the_state_machine_stops() {
         CompletableFuture<Outcome<Decision>> conclusion = submit(change("x"));
         log.orderAll();
         log.get("a").step();
@@ -386,7 +386,7 @@ class ControlTest {
     }
 
     @Test
-    void refuses_a_handler_beyond_the_limit_of_types() {
+    void registering_more_change_types_than_the_limit_is_rejected() {
         TestLog alone = TestLog.of("a");
         alone.settle();
         var control = alone.get("a").control();

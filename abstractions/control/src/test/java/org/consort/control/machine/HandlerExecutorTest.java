@@ -64,7 +64,7 @@ class HandlerExecutorTest {
     }
 
     @Test
-    void a_plain_jvm_finds_the_model_and_its_settings_explain_themselves() {
+    void service_loader_finds_the_model_and_a_misspelled_setting_gets_a_suggestion() {
         ModelFactory factory = ServiceLoader.load(ModelFactory.class).stream()
                 .map(ServiceLoader.Provider::get)
                 .filter(f -> f.name().equals("control"))

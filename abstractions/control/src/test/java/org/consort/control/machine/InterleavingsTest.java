@@ -55,7 +55,7 @@ class InterleavingsTest {
 
     /** This schedule ends before any member has applied the changes that only their time limits can decide. */
     @Test
-    void changes_expire_if_their_submitters_and_their_rule_are_gone() {
+    void changes_expire_if_their_submitters_and_their_decision_function_are_gone() {
         new Schedules(985994088, false).run();
     }
 

@@ -41,7 +41,7 @@ class JoinerTest {
     }
 
     @Test
-    void a_handler_that_comes_late_gets_the_state_and_what_was_committed_since() {
+    void handler_registered_late_receives_the_snapshot_and_all_later_commits() {
         both("one", "two");
         TestMember joiner = log.join("c", log.get("a"));
         log.settle();
@@ -59,7 +59,7 @@ class JoinerTest {
     }
 
     @Test
-    void state_passes_through_a_sponsor_that_has_no_handler() {
+    void sponsor_without_a_handler_still_transfers_the_state_to_a_joiner() {
         both("one");
         TestMember c = log.join("c", log.get("a"));
         log.settle();
@@ -73,7 +73,7 @@ class JoinerTest {
     }
 
     @Test
-    void a_handler_that_replaces_another_goes_on_with_its_state() {
+    void replacement_handler_continues_with_the_state_of_the_closed_handler() {
         TestMember joiner = log.join("c", log.get("a"));
         var registration = Recorder.register(joiner, Recorder.LEDGER);
         log.settle();
@@ -89,7 +89,7 @@ class JoinerTest {
     }
 
     @Test
-    void a_snapshot_does_not_change_while_the_log_moves_on() throws IOException {
+    void snapshot_is_not_affected_by_entries_applied_after_it_was_taken() throws IOException {
         both("one");
         var snapshot = log.get("a").machine.snapshot();
         byte[] core = log.get("a").machine.save(List.of()).core().array().clone();
@@ -120,7 +120,7 @@ class JoinerTest {
     }
 
     @Test
-    void damaged_snapshots_are_refused_or_harmless_and_take_no_memory() {
+    void corrupt_snapshots_either_parse_or_fail_with_an_io_exception() {
         both("one", "two");
         submit(Change.of(Recorder.LEDGER, "open"));
         log.orderAll();
@@ -141,7 +141,7 @@ class JoinerTest {
     }
 
     @Test
-    void entries_that_mean_nothing_are_counted_and_survived() {
+    void malformed_entries_are_counted_and_members_stay_consistent() {
         Random random = new Random(11);
         byte[] good = entryOf(Change.of(Recorder.LEDGER, "x").at(Target.where("role=worker or not zone=eu")));
         for (int i = 0; i < 3000; i++) {

@@ -19,7 +19,7 @@ class PreparedChangesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"fail@a", "good"})
-    void a_closed_handler_rolls_back_and_its_successor_follows_the_decision(String argument) {
+    void closed_handler_rolls_back_and_its_replacement_applies_the_decision(String argument) {
         prepare(argument);
 
         handler.registration.close();
@@ -33,7 +33,7 @@ class PreparedChangesTest {
     }
 
     @Test
-    void a_member_that_leaves_rolls_back_although_its_workers_accept_no_more_tasks() {
+    void leaving_member_rolls_back_even_though_its_workers_accept_no_more_tasks() {
         prepare("open");
         b.machine.snapshot();
 
@@ -64,7 +64,7 @@ class PreparedChangesTest {
     }
 
     @Test
-    void the_next_version_of_the_model_waits_for_the_rollback() {
+    void updated_model_waits_until_the_old_version_has_rolled_back() {
         var shared = new ConcurrentHashMap<String, Object>();
         b.model.attach(shared);
         prepare("open");

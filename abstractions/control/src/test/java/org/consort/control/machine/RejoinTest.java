@@ -24,7 +24,7 @@ class RejoinTest {
     private final TestLog log = TestLog.of("a", "b", "c").withHandlers();
 
     @Test
-    void handlers_and_rules_are_in_force_in_the_next_incarnation() {
+    void handlers_and_decision_functions_stay_registered_after_a_rejoin() {
         log.get("c").control().register("never", results -> false);
         decide(Change.of(Recorder.LEDGER, "one"));
         decide(Change.of(Recorder.LINES, "one"));
@@ -41,7 +41,7 @@ class RejoinTest {
     }
 
     @Test
-    void a_registration_of_a_former_incarnation_can_be_closed_and_replaced() {
+    void registration_made_before_a_rejoin_can_be_closed_and_replaced() {
         TestMember c = log.get("c");
         var registration = c.register("mine", new Recorder(Recorder.LEDGER, "c"));
         rejoin("c");
@@ -53,7 +53,7 @@ class RejoinTest {
     }
 
     @Test
-    void what_is_asked_for_before_between_and_at_the_end_of_incarnations_is_concluded() {
+    void requests_are_rejected_while_not_a_member_and_pending_requests_become_unknown() {
         TestMember first = TestLog.of("x").get("x");
         Recorder.registerAll(first);
         assertRejected(Outcome.of(first.control().submit(Change.of(Recorder.LEDGER, "early"))));
@@ -77,7 +77,7 @@ class RejoinTest {
     }
 
     @Test
-    void what_a_handler_had_waiting_from_a_former_incarnation_never_comes() {
+    void handler_calls_queued_by_a_former_incarnation_are_discarded() {
         TestMember c = log.get("c");
         Recorder handler = c.handler(Recorder.LEDGER);
         c.control().submit(Change.of(Recorder.LEDGER, "fail@c"));
@@ -95,7 +95,7 @@ class RejoinTest {
     }
 
     @Test
-    void the_next_incarnation_waits_for_a_call_that_still_runs() {
+    void next_incarnation_waits_for_a_handler_call_that_is_still_running() {
         TestMember c = log.get("c");
         Recorder handler = c.handler(Recorder.LEDGER);
         c.control().submit(Change.of(Recorder.LEDGER, "slow"));
@@ -156,7 +156,7 @@ class RejoinTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void handlers_get_the_state_of_a_group_that_has_lost_their_last_change(int laterChanges) {
+    void handler_is_reset_to_the_group_state_if_the_group_lost_its_last_change(int laterChanges) {
         log.unchecked = true;
         TestMember c = log.get("c");
         byte[] snapshot = c.save();

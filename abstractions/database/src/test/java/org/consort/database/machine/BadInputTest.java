@@ -31,12 +31,12 @@ class BadInputTest {
     private final Database database = cluster.at(0);
 
     @BeforeEach
-    void make_a_table() {
+    void create_table() {
         cluster.settled(database.create("seats"));
     }
 
     @Test
-    void a_table_that_is_not_there_is_refused_to_who_reads_too() {
+    void read_from_a_missing_table_is_rejected() {
         Outcome<Optional<Row>> reply = cluster.settled(Outcome.of(database.read("seat", KEY)));
         assertEquals(Optional.of(DatabaseError.NO_SUCH_TABLE), reply.rejection());
         assertTrue(reply.toString().contains("'seat'"), reply.toString());
@@ -44,7 +44,7 @@ class BadInputTest {
     }
 
     @Test
-    void times_that_are_negative_or_without_end_are_said_at_once() {
+    void out_of_range_durations_are_rejected_immediately() {
         LockHandle grant = cluster.settled(database.lock(LockRequest.exclusive("seats", KEY)));
         for (Duration time : List.of(Duration.ofSeconds(-1), Duration.ZERO, ENDLESS)) {
             assertMessage("use 1 ms to 3650 days", () -> Outcome.of(database.renew(grant, time)));
@@ -55,7 +55,7 @@ class BadInputTest {
     }
 
     @Test
-    void negative_revisions_are_said_at_once() {
+    void negative_revisions_are_rejected_immediately() {
         assertMessage("or 0", () -> Outcome.of(database.putIfRevision("seats", KEY, -1, new byte[1])));
         assertMessage("or 0", () -> Transaction.builder().ifRevision("seats", KEY, -1));
         assertMessage("or 0", () -> Transaction.builder().ifUnchanged("seats", KeyRange.all(), -1));
@@ -63,7 +63,7 @@ class BadInputTest {
     }
 
     @Test
-    void nothing_in_the_place_of_something_is_named_at_once() {
+    void null_arguments_are_rejected_immediately_with_the_parameter_name() {
         assertNamed("name", () -> Outcome.of(database.put(null, KEY, new byte[1])));
         assertNamed("key", () -> Outcome.of(database.put("seats", null, new byte[1])));
         assertNamed("value", () -> Outcome.of(database.put("seats", KEY, null)));
@@ -74,7 +74,7 @@ class BadInputTest {
     }
 
     @Test
-    void a_session_scans_to_the_end_behind_its_own_writes_and_not_for_nothing() {
+    void session_scan_includes_own_writes_accepts_the_maximum_limit_and_rejects_limit_zero() {
         cluster.settled(database.put("seats", KEY, new byte[1]));
         var rows = Outcome.of(database.transact(session -> {
             session.put("seats", Key.of("l"), new byte[1]);
@@ -85,7 +85,7 @@ class BadInputTest {
     }
 
     @Test
-    void a_body_that_writes_too_much_is_refused_with_the_bound_and_nothing_is_written() {
+    void transaction_with_an_oversized_value_fails_naming_the_limit_and_writes_nothing() {
         var reply = cluster.settled(Outcome.of(database.transact(session -> {
             session.put("seats", KEY, new byte[1]);
             session.put("seats", Key.of("l"), new byte[Transaction.MAX_VALUE_BYTES + 1]);

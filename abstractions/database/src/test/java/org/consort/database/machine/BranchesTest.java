@@ -52,7 +52,7 @@ class BranchesTest {
     }
 
     @Test
-    void a_row_knows_its_creation_and_version_until_it_is_deleted() {
+    void row_keeps_its_create_revision_and_version_count_until_it_is_deleted() {
         long created = cluster.settled(database.put(T, A, ONE));
         long written = run(Transaction.builder().put(T, A, ONE).put(T, A, TWO)).revision();
         cluster.settled(database.compact(written));
@@ -85,7 +85,7 @@ class BranchesTest {
     }
 
     @Test
-    void of_many_concurrent_writers_one_takes_the_first_part_and_none_is_rejected() {
+    void exactly_one_concurrent_writer_takes_the_then_branch_and_none_is_rejected() {
         Transaction claim = Transaction.builder()
                 .branch(
                         List.of(Comparison.of(T, A).version(EQUAL, 0)),
@@ -123,7 +123,7 @@ class BranchesTest {
     }
 
     @Test
-    void a_missing_row_has_zeros_but_no_value() {
+    void missing_row_has_revision_and_version_zero_and_fails_all_value_comparisons() {
         assertTrue(holds(Comparison.of(T, A).createRevision(EQUAL, 0)));
         assertTrue(holds(Comparison.of(T, A).version(LESS, 1)));
         assertFalse(holds(Comparison.of(T, A).value(EQUAL, new byte[0])));
@@ -131,7 +131,7 @@ class BranchesTest {
     }
 
     @Test
-    void nested_conditions_see_the_rows_before_the_transaction() {
+    void nested_conditions_are_evaluated_against_the_state_before_the_transaction() {
         List<Comparison> isAbsent = List.of(Comparison.of(T, A).version(EQUAL, 0));
         List<Comparison> exists = List.of(Comparison.of(T, B).version(GREATER, 0));
         Transaction.Builder inner = Transaction.builder()
@@ -150,7 +150,7 @@ class BranchesTest {
     }
 
     @Test
-    void scans_and_deletions_see_the_previous_steps() {
+    void scans_and_range_deletes_see_earlier_steps_of_the_same_transaction() {
         long before = run(Transaction.builder().put(T, A, ONE).put(T, C, ONE).put(T, Key.of("d"), ONE))
                 .revision();
 
@@ -175,7 +175,7 @@ class BranchesTest {
     }
 
     @Test
-    void a_step_that_fails_in_a_branch_changes_nothing() {
+    void failing_step_in_a_branch_aborts_the_whole_transaction() {
         long first = cluster.settled(database.put(T, C, ONE));
         long last = cluster.settled(database.put(T, C, ONE));
         cluster.settled(database.compact(last));
@@ -188,7 +188,7 @@ class BranchesTest {
     }
 
     @Test
-    void branches_count_towards_the_limits() {
+    void nested_branches_count_towards_the_depth_and_size_limits_of_a_transaction() {
         Transaction.Builder deep = Transaction.builder();
         Transaction.Builder wide = Transaction.builder();
         for (int depth = 0; depth < Transaction.MAX_DEPTH; depth++) {
@@ -215,7 +215,7 @@ class BranchesTest {
     }
 
     @Test
-    void the_deleted_rows_that_a_transaction_passes_are_limited_until_they_are_compacted() {
+    void deleted_rows_count_towards_the_scan_limit_until_they_are_compacted() {
         Transaction.Builder rows = Transaction.builder();
         IntStream.range(0, 2048).forEach(i -> rows.put(T, Key.of(i), ONE));
         run(rows);
@@ -233,7 +233,7 @@ class BranchesTest {
     }
 
     @Test
-    void a_large_transaction_may_cover_all_rows_three_more_times() {
+    void large_transaction_may_exceed_the_row_limit_by_three_times_the_rows_in_the_database() {
         Transaction.Builder rows = Transaction.builder();
         IntStream.range(0, 512).forEach(i -> rows.put(T, Key.of(i), ONE));
         run(rows);
@@ -254,7 +254,7 @@ class BranchesTest {
     }
 
     @Test
-    void deletions_of_ranges_and_other_steps_see_each_other() {
+    void range_deletes_puts_and_gets_in_one_transaction_see_each_others_effects() {
         Random random = new Random(1);
         TreeSet<Key> expected = new TreeSet<>();
         for (int round = 0; round < 100; round++) {
@@ -285,7 +285,7 @@ class BranchesTest {
     }
 
     @Test
-    void a_deleted_range_makes_room_in_the_same_transaction() {
+    void range_delete_frees_quota_for_a_put_in_the_same_transaction() {
         run(Transaction.builder().put(T, A, ONE));
         cluster.settled(database.setQuota(T, 1));
 

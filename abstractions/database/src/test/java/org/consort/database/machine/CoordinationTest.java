@@ -54,7 +54,7 @@ class CoordinationTest {
     }
 
     @Test
-    void a_row_that_has_crashed_two_members_goes_to_the_back_of_its_queue() {
+    void queue_row_moves_to_the_back_after_two_members_crashed_while_claiming_it() {
         run(a, Transaction.builder().enqueue("t", K, Utf8.encode("bad")).enqueue("t", K, Utf8.encode("good")));
         for (int i = 0; i < 2; i++) {
             assertEquals(Optional.of("bad"), claim(cluster.at(1)));
@@ -68,7 +68,7 @@ class CoordinationTest {
     }
 
     @Test
-    void permits_are_granted_in_order_and_block_no_write() {
+    void permits_are_granted_in_request_order_and_do_not_block_writes() {
         List<CompletableFuture<LockHandle>> permits = Stream.of(b, b, a, a, a)
                 .map(at -> at.acquirePermit("t", K, 2, Optional.empty()))
                 .toList();
@@ -84,7 +84,7 @@ class CoordinationTest {
     }
 
     @Test
-    void a_lock_that_is_given_up_during_an_update_is_released() {
+    void lock_request_cancelled_during_a_model_update_does_not_leak_the_lock() {
         LockHandle held = cluster.settled(a.lock(LockRequest.exclusive("t", K)));
         CompletableFuture<LockHandle> unwanted = b.lock(LockRequest.exclusive("t", K));
         cluster.settle();
@@ -98,7 +98,7 @@ class CoordinationTest {
     }
 
     @Test
-    void dropping_a_table_disturbs_only_its_own_watches() {
+    void dropping_a_table_affects_only_the_watches_and_range_checks_of_that_table() {
         cluster.settled(a.create("gone"));
         long since = a.revision();
         run(a, Transaction.builder().put("t", K, new byte[0]).put("gone", K, new byte[0]));
@@ -131,7 +131,7 @@ class CoordinationTest {
     }
 
     @Test
-    void an_application_that_has_used_up_tables_locks_and_memory_can_still_elect_a_leader() {
+    void leader_election_works_after_the_application_exhausts_tables_locks_and_memory() {
         Cluster alone = new Cluster(1);
         Cluster.Node node = alone.nodes.get(0);
         IntStream.range(0, Limits.TABLES).forEach(i -> node.entry(RequestCodec.create("t" + i, 1L << 30)));
@@ -166,7 +166,7 @@ class CoordinationTest {
     }
 
     @Test
-    void tokens_jump_on_a_new_timeline_even_if_its_clock_is_behind() {
+    void fencing_tokens_jump_ahead_on_a_new_timeline_even_if_its_clock_is_behind() {
         long before = ExtendedDatabase.of(a).tokenBase();
         cluster.changeTimeline();
 
@@ -175,7 +175,7 @@ class CoordinationTest {
     }
 
     @Test
-    void a_group_that_is_bootstrapped_again_accepts_no_revision_of_the_previous_one() {
+    void newly_bootstrapped_group_rejects_revisions_from_the_previous_group() {
         long old = cluster.settled(a.put("t", K, new byte[1]));
         Cluster next = new Cluster(1, 1_000);
         next.settled(next.at(0).create("t"));
@@ -199,7 +199,7 @@ class CoordinationTest {
     }
 
     @Test
-    void a_new_timeline_keeps_its_own_past_but_skips_the_revisions_that_it_may_have_lost() {
+    void new_timeline_keeps_its_history_but_skips_revisions_that_may_have_been_lost() {
         long kept = cluster.settled(a.put("t", K, new byte[1]));
         long lost = kept + 1;
         List<String> early = eventsFrom(cluster, lost + 1);

@@ -24,7 +24,7 @@ class HeapLimitTest {
     private final Cluster.Node node = cluster.nodes.get(0);
 
     @Test
-    void writes_that_are_in_flight_together_do_not_exceed_the_limit() {
+    void concurrent_writes_cannot_together_exceed_the_heap_limit() {
         Cluster two = new Cluster(2);
         two.settled(two.at(0).create("t"));
         var writes = LongStream.range(0, 10)
@@ -39,7 +39,7 @@ class HeapLimitTest {
     }
 
     @Test
-    void a_database_close_to_its_configured_limit_has_a_condition_until_rows_are_deleted() {
+    void nearly_full_database_reports_a_condition_until_rows_are_deleted() {
         Database database = cluster.at(0);
         cluster.settled(database.create("large"));
         LongStream.range(0, 14).forEach(i -> cluster.settled(database.put("large", Key.of(i), new byte[MIB * 3 / 4])));
@@ -53,7 +53,7 @@ class HeapLimitTest {
     }
 
     @Test
-    void a_value_counts_with_the_part_of_a_heap_region_that_it_wastes() {
+    void heap_size_of_a_large_value_includes_the_wasted_part_of_its_heap_region() {
         assertEquals(
                 List.of(1L, 512L, 1024L, 2048L),
                 LongStream.of(1, 350, 520, 1024)
@@ -74,7 +74,7 @@ class HeapLimitTest {
     }
 
     @Test
-    void deleted_rows_are_held_until_they_leave_the_history() {
+    void deleted_rows_use_memory_until_they_are_compacted_out_of_the_history() {
         fill();
         LongStream.range(0, 7).forEach(i -> node.entry(RequestCodec.delete("t", Key.of(i))));
         assertEquals(0, store().heapBytes());
@@ -85,7 +85,7 @@ class HeapLimitTest {
     }
 
     @Test
-    void an_open_snapshot_reports_the_overwritten_rows_that_it_keeps() {
+    void open_snapshot_reports_the_memory_of_the_overwritten_rows_that_it_retains() {
         AtomicLong kept = new AtomicLong();
         MemoryBudget budget = new MemoryBudget() {
             @Override
@@ -108,7 +108,7 @@ class HeapLimitTest {
     }
 
     @Test
-    void an_open_snapshot_keeps_no_rows_that_are_newer() {
+    void open_snapshot_does_not_retain_rows_written_after_it_was_taken() {
         StateSnapshot snapshot = new StateSnapshot(node.machine.state(), 0, null, MemoryBudget.NOMINAL);
         fill();
         node.entry(RequestCodec.delete("t", Key.of(0)));

@@ -48,7 +48,7 @@ class InteractiveTransactionsTest {
     }
 
     @Test
-    void a_body_that_takes_longer_than_its_turn_commits_only_if_its_rows_are_unchanged() {
+    void transaction_that_outlasts_its_turn_commits_only_if_its_rows_are_unchanged() {
         var slow = update(run -> {
             cluster.tick(100);
             if (run <= 2) {
@@ -60,7 +60,7 @@ class InteractiveTransactionsTest {
     }
 
     @Test
-    void transactions_stay_in_a_queue_that_takes_several_seconds() {
+    void conflicting_transactions_keep_their_place_in_a_queue_that_takes_several_seconds() {
         var all = IntStream.range(0, 10)
                 .mapToObj(i -> update(run -> cluster.tick(run > 10 ? 5 : 0)))
                 .toList();
@@ -70,7 +70,7 @@ class InteractiveTransactionsTest {
     }
 
     @Test
-    void transactions_that_wait_for_their_turn_end_when_the_table_is_dropped() {
+    void queued_transactions_fail_when_their_table_is_dropped() {
         IntConsumer drop = run -> {
             if (run == 5) {
                 cluster.settled(b.drop("t"));
@@ -111,7 +111,7 @@ class InteractiveTransactionsTest {
     }
 
     @Test
-    void a_fast_transaction_queues_behind_a_slow_one_that_has_its_turn() {
+    void fast_transaction_waits_for_a_slow_transaction_that_holds_the_turn() {
         List<CompletableFuture<Outcome<Boolean>>> fast = new ArrayList<>();
         var slow = update(run -> {
             fast.add(write(X));
@@ -139,7 +139,7 @@ class InteractiveTransactionsTest {
     }
 
     @Test
-    void a_transaction_that_loses_to_plain_writes_lets_the_next_one_go_first() {
+    void transaction_that_conflicts_with_plain_writes_yields_its_turn_to_the_next_waiter() {
         List<CompletableFuture<Outcome<Boolean>>> waiting = new ArrayList<>();
         var losing = update(run -> {
             if (run == 2) {
@@ -155,7 +155,7 @@ class InteractiveTransactionsTest {
     }
 
     @Test
-    void a_turn_for_too_many_rows_to_name_does_not_stop_writers_of_other_rows() {
+    void retry_of_a_transaction_with_too_many_rows_to_lock_does_not_block_other_rows() {
         var large = Outcome.of(a.transact(session -> {
             session.get("t", X);
             IntStream.range(0, LockRequest.MAX_SCOPES).forEach(i -> session.get("t", Key.of("row" + i)));

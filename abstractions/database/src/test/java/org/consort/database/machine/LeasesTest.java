@@ -41,7 +41,7 @@ class LeasesTest {
     private long lease;
 
     @BeforeEach
-    void attach_two_rows() {
+    void attach_two_rows_to_a_lease() {
         cluster.settled(database.create(T));
         lease = cluster.settled(database.grantLease(T, SECOND));
         run(Transaction.builder().putWithLease(T, B, VALUE, lease).putWithLease(T, A, VALUE, lease));
@@ -59,7 +59,7 @@ class LeasesTest {
     }
 
     @Test
-    void all_rows_expire_in_one_entry_and_not_early() {
+    void all_rows_of_a_lease_expire_in_one_revision_and_not_early() {
         cluster.tick(11);
         assertEquals(List.of(), changes);
 
@@ -71,7 +71,7 @@ class LeasesTest {
     }
 
     @Test
-    void the_time_to_order_a_tick_does_not_delay_the_next_one() {
+    void next_tick_is_scheduled_before_the_previous_tick_is_ordered() {
         cluster.nodes.get(0).fireTimers();
 
         // Before the tick is ordered, the timer for the next one runs, and so does the one that repeats this one.
@@ -79,7 +79,7 @@ class LeasesTest {
     }
 
     @Test
-    void any_member_renews_it_and_a_joiner_knows_its_rows() {
+    void any_member_can_renew_a_lease_and_a_joiner_receives_the_lease_with_its_rows() {
         cluster.tick(8);
         assertEquals(SECOND, cluster.settled(cluster.at(1).renewLease(T, lease)));
         cluster.tick(4);
@@ -93,7 +93,7 @@ class LeasesTest {
     }
 
     @Test
-    void a_put_detaches_a_row_but_an_update_does_not() {
+    void put_detaches_a_row_from_its_lease_but_update_does_not() {
         cluster.settled(database.put(T, A, VALUE));
         run(Transaction.builder().update(T, B, Optional.of(new byte[2]), OptionalLong.empty()));
         changes.clear();
@@ -105,7 +105,7 @@ class LeasesTest {
     }
 
     @Test
-    void a_row_moves_to_another_lease() {
+    void update_can_move_a_row_to_another_lease() {
         long longer = cluster.settled(database.grantLease(T, -5, Duration.ofSeconds(9)));
         run(Transaction.builder().update(T, A, Optional.empty(), OptionalLong.of(longer)));
 
@@ -116,7 +116,7 @@ class LeasesTest {
     }
 
     @Test
-    void an_id_is_never_granted_twice_at_the_same_time() {
+    void two_live_leases_never_have_the_same_id() {
         assertRejected(DatabaseError.LEASE_EXISTS, database.grantLease(T, lease, SECOND));
         long taken = cluster.settled(database.grantLease(T, cluster.index() + 2, SECOND));
 
@@ -124,7 +124,7 @@ class LeasesTest {
     }
 
     @Test
-    void leases_end_with_their_table() {
+    void dropping_a_table_removes_its_leases() {
         cluster.settled(database.drop(T));
         cluster.settled(database.create(T));
         cluster.settled(database.put(T, A, VALUE));
@@ -136,7 +136,7 @@ class LeasesTest {
     }
 
     @Test
-    void progress_is_reported_after_the_events_before_it() {
+    void watch_progress_is_reported_only_after_all_earlier_events_were_delivered() {
         long revision = cluster.settled(database.put(T, A, VALUE));
         cluster.settled(database.grantLease(T, SECOND));
 

@@ -65,7 +65,7 @@ class LockQueueTest {
     }
 
     @Test
-    void hundreds_of_owners_of_other_locks_queue_for_one_lock() {
+    void hundreds_of_owners_that_hold_other_locks_acquire_a_contended_lock_in_order() {
         LockHold holder = rows(first(), 0);
         List<LockHold> waiters = new ArrayList<>();
         for (int key = 1; key <= 500; key++) {
@@ -80,7 +80,7 @@ class LockQueueTest {
 
     /** For example, when their member leaves, or when both expire at one tick. */
     @Test
-    void a_turn_and_a_lock_on_the_same_row_both_pass_on_when_they_end_together() {
+    void turn_and_lock_on_one_row_that_are_released_together_both_go_to_their_waiters() {
         List<LockHold> held = List.of(rows(turn(), 0), rows(first(), 0));
         List<LockHold> waiters = List.of(rows(turn(), 0), rows(first(), 0));
 
@@ -88,7 +88,7 @@ class LockQueueTest {
     }
 
     @Test
-    void a_grant_lets_its_owner_go_before_a_request_that_now_waits_for_it() {
+    void grant_lets_another_request_of_its_owner_overtake_a_waiter_that_the_grant_blocks() {
         rows(first(), 0);
         LockHold released = rows(first(), 1);
         LockHold held = rows(first(), 9);

@@ -50,7 +50,7 @@ class LockTableTest {
     }
 
     @Test
-    void an_exclusive_lock_keeps_others_waiting_in_the_order_of_the_log() {
+    void waiters_for_an_exclusive_lock_are_granted_in_log_order() {
         LockHandle first = lock(a, LockRequest.exclusive("t", X));
         CompletableFuture<Outcome<LockHandle>> second = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
         CompletableFuture<Outcome<LockHandle>> third = Outcome.of(c.lock(LockRequest.exclusive("t", KeyRange.all())));
@@ -65,7 +65,7 @@ class LockTableTest {
     }
 
     @Test
-    void shared_locks_are_held_together_and_an_exclusive_one_is_not_overtaken() {
+    void shared_locks_coexist_and_do_not_overtake_a_waiting_exclusive_request() {
         LockHandle one = lock(a, LockRequest.shared("t", X));
         LockHandle two = lock(b, LockRequest.shared("t", KeyRange.of("a", "z")));
         CompletableFuture<Outcome<LockHandle>> writer = Outcome.of(c.lock(LockRequest.exclusive("t", X)));
@@ -78,7 +78,7 @@ class LockTableTest {
     }
 
     @Test
-    void several_locks_are_granted_at_once_or_not_at_all() {
+    void request_for_several_locks_is_granted_atomically() {
         LockHandle y = lock(a, LockRequest.exclusive("t", Y));
         CompletableFuture<Outcome<LockHandle>> both =
                 Outcome.of(b.lock(LockRequest.exclusive("t", X).and(LockRequest.exclusive("t", Y))));
@@ -93,7 +93,7 @@ class LockTableTest {
     }
 
     @Test
-    void writes_under_a_lock_are_its_owners_alone() {
+    void only_the_owner_of_an_exclusive_lock_can_write_the_locked_row() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X).and(LockRequest.shared("t", Y)));
         assertEquals(
                 Optional.of(DatabaseError.LOCKED),
@@ -107,7 +107,7 @@ class LockTableTest {
     }
 
     @Test
-    void a_token_of_a_lock_that_was_released_is_refused_when_it_is_applied() {
+    void write_ordered_after_the_unlock_is_rejected_with_a_stale_token() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X));
         // Both are submitted at the same time: the log decides.
         var unlocked = Outcome.of(a.unlock(grant));
@@ -120,7 +120,7 @@ class LockTableTest {
     }
 
     @Test
-    void a_lock_fences_writes_to_other_rows_at_any_member() {
+    void fencing_token_guards_writes_to_other_rows_from_any_member() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X));
         Key other = Key.of("other");
         Transaction fenced =
@@ -135,7 +135,7 @@ class LockTableTest {
     }
 
     @Test
-    void a_lease_ends_in_the_time_of_the_log_and_its_token_with_it() {
+    void lock_lease_expires_in_log_time_and_makes_its_fencing_token_stale() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X).lease(Duration.ofMillis(300)));
         CompletableFuture<Outcome<LockHandle>> next = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
         cluster.tick(3);
@@ -150,7 +150,7 @@ class LockTableTest {
     }
 
     @Test
-    void who_does_not_want_to_wait_is_told() {
+    void request_for_a_held_lock_is_rejected_when_its_timeout_is_zero_or_expires() {
         lock(a, LockRequest.exclusive("t", X));
         var now = cluster.settled(Outcome.of(b.lock(LockRequest.shared("t", X).timeout(Duration.ZERO))));
         assertEquals(Optional.of(DatabaseError.LOCKED), now.rejection());
@@ -160,7 +160,7 @@ class LockTableTest {
     }
 
     @Test
-    void a_lock_whose_caller_has_given_up_passes_on() {
+    void lock_goes_to_the_next_waiter_if_the_caller_has_abandoned_its_request() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X));
         CompletableFuture<Outcome<LockHandle>> cancelled = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
         cluster.settle();
@@ -184,7 +184,7 @@ class LockTableTest {
     }
 
     @Test
-    void a_caller_that_completes_the_future_with_a_value_leaves_the_queue() {
+    void completing_the_lock_future_externally_withdraws_the_request() {
         lock(a, LockRequest.exclusive("t", X));
         CompletableFuture<LockHandle> timedOut = b.lock(LockRequest.exclusive("t", X));
         CompletableFuture<LockHandle> supplied = b.lock(LockRequest.exclusive("t", X));
@@ -199,7 +199,7 @@ class LockTableTest {
     }
 
     @Test
-    void locks_of_a_member_that_leaves_pass_on() {
+    void locks_of_a_crashed_member_go_to_the_next_waiter() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X));
         CompletableFuture<Outcome<LockHandle>> next = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
         cluster.settle();
@@ -210,7 +210,7 @@ class LockTableTest {
     }
 
     @Test
-    void who_closes_a_cycle_is_the_victim_and_told_of_whom_it_would_wait_for() {
+    void request_that_would_deadlock_is_rejected_and_the_error_names_the_blocking_lock() {
         LockHandle x = lock(a, LockRequest.exclusive("t", X));
         LockHandle y = lock(b, LockRequest.exclusive("t", Y));
         CompletableFuture<Outcome<LockHandle>> waits =
@@ -226,7 +226,7 @@ class LockTableTest {
     }
 
     @Test
-    void who_has_a_shared_lock_gets_the_exclusive_one_before_those_who_wait_for_it() {
+    void upgrade_of_a_shared_lock_overtakes_waiting_exclusive_requests() {
         LockHandle shared = lock(a, LockRequest.shared("t", X));
         CompletableFuture<Outcome<LockHandle>> waits = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
         cluster.settle();
@@ -239,7 +239,7 @@ class LockTableTest {
     }
 
     @Test
-    void two_who_both_want_more_of_what_they_share_are_a_circle() {
+    void concurrent_lock_upgrades_deadlock() {
         LockHandle one = lock(a, LockRequest.shared("t", X));
         LockHandle two = lock(b, LockRequest.shared("t", X));
         CompletableFuture<Outcome<LockHandle>> first =
@@ -252,7 +252,7 @@ class LockTableTest {
     }
 
     @Test
-    void a_circle_that_a_release_closes_has_a_victim_too() {
+    void deadlock_involving_an_upgrade_is_detected_and_later_releases_unblock_the_waiter() {
         LockHandle x = lock(a, LockRequest.shared("t", X));
         LockHandle own = lock(a, LockRequest.exclusive("t", Key.of("own")));
         LockHandle more = lock(a, LockRequest.exclusive("t", Key.of("more")).sameOwnerAs(x));
@@ -276,7 +276,7 @@ class LockTableTest {
     }
 
     @Test
-    void a_transaction_under_locks_reads_and_writes_what_nobody_else_does_meanwhile() {
+    void transactions_under_a_lock_are_serialized_and_may_access_only_the_locked_rows() {
         cluster.settled(a.put("t", X, new byte[] {1}));
         var done = Outcome.of(a.transact(LockRequest.exclusive("t", X), session -> {
             byte[] next = {(byte) (session.get("t", X).orElseThrow().value().get() + 1)};
@@ -298,7 +298,7 @@ class LockTableTest {
     }
 
     @Test
-    void a_transaction_that_a_busy_group_rejects_does_not_keep_its_locks() {
+    void transaction_rejected_as_busy_releases_its_locks_once_the_group_accepts_requests() {
         cluster.settle();
         var rejected = Outcome.of(a.transact(LockRequest.exclusive("t", X), session -> {
             session.put("t", X, new byte[1]);
@@ -316,7 +316,7 @@ class LockTableTest {
     }
 
     @Test
-    void a_body_that_runs_out_of_memory_is_refused_and_lets_go() {
+    void transaction_body_that_runs_out_of_memory_fails_and_releases_its_locks() {
         var failed = Outcome.of(a.transact(LockRequest.exclusive("t", X), session -> {
             throw new OutOfMemoryError("of the test");
         }));
@@ -326,14 +326,14 @@ class LockTableTest {
     }
 
     @Test
-    void who_has_thousands_in_his_way_is_told_of_the_first() {
+    void rejection_that_lists_thousands_of_blocking_locks_can_still_be_decoded() {
         var refused = Responses.rejected(DatabaseError.LOCKED, "lock 1 of m0, ".repeat(10_000));
         Outcome<LockHandle> told = ResponseCodec.granted(new Outcome.Done<>(new Receipt(1, 1), refused));
         assertEquals(Optional.of(DatabaseError.LOCKED), told.rejection());
     }
 
     @Test
-    void a_joiner_knows_who_holds_and_who_waits() {
+    void joiner_receives_the_lock_holders_and_waiters() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X).lease(Duration.ofSeconds(1)));
         CompletableFuture<Outcome<LockHandle>> next = Outcome.of(b.lock(LockRequest.exclusive("t", KeyRange.all())));
         cluster.settle();
@@ -359,7 +359,7 @@ class LockTableTest {
     /** Requests of all kinds come and go: some are given up, some time out, members leave with theirs. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void nobody_waits_for_nothing(long seed) {
+    void every_waiting_request_is_blocked_by_some_other_request(long seed) {
         SeededRandom random = new SeededRandom(seed);
         List<CompletableFuture<Outcome<LockHandle>>> asked = new ArrayList<>();
         for (int step = 0; step < 1_500; step++) {
@@ -418,7 +418,7 @@ class LockTableTest {
 
     @Test
     @Tag("full")
-    void a_lock_that_thousands_wait_for_passes_on_at_once_and_so_does_the_place_of_one_that_gives_up() {
+    void releases_and_cancellations_stay_fast_with_thousands_of_waiters() {
         LockTable locks = new LockTable();
         Table table = new Table("t", 1, 1);
         List<LockHold> all = new ArrayList<>();

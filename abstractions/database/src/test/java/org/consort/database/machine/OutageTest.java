@@ -51,7 +51,7 @@ class OutageTest {
     }
 
     @Test
-    void after_a_recovery_rows_age_by_the_shortest_outage_and_leases_do_not() {
+    void after_recovery_rows_age_by_the_shortest_reported_outage_and_leases_do_not_age() {
         cluster.restart();
         advanceClocks(5000, 99, 120);
         put("new", Duration.ofSeconds(5));
@@ -63,7 +63,7 @@ class OutageTest {
     }
 
     @Test
-    void a_member_that_dies_before_it_reports_is_not_awaited() {
+    void group_does_not_wait_for_the_outage_report_of_a_crashed_member() {
         cluster.restart();
         advanceClocks(200, 200, 0);
         cluster.crash(2);
@@ -73,7 +73,7 @@ class OutageTest {
     }
 
     @Test
-    void the_times_for_which_the_group_was_blocked_add_up_and_survive_an_update_of_the_row() {
+    void successive_outages_add_up_and_updating_a_row_does_not_reset_its_age() {
         advanceClocks(50, 50, 50);
         put("new", LIFE);
         cluster.tick(1);
@@ -102,7 +102,7 @@ class OutageTest {
     }
 
     @Test
-    void the_pause_of_one_member_is_no_outage() {
+    void pause_of_a_single_member_does_not_count_as_an_outage() {
         advanceClocks(0, 200, 0);
         cluster.tick(1);
         cluster.crash(0);
@@ -112,7 +112,7 @@ class OutageTest {
     }
 
     @Test
-    void a_slow_clock_that_does_not_return_makes_no_outage() {
+    void crash_of_the_member_with_a_slow_clock_does_not_cause_a_false_outage() {
         advanceClocks(0, 7200, 7200);
         cluster.tick(10);
         cluster.restart();
@@ -124,7 +124,7 @@ class OutageTest {
     }
 
     @Test
-    void a_slow_clock_that_reports_last_does_not_lengthen_the_next_outage() {
+    void slow_clock_in_the_last_outage_report_does_not_lengthen_the_next_outage() {
         cluster.restart();
         advanceClocks(7200, 7200, 0);
         cluster.settle();

@@ -55,7 +55,7 @@ class RequestCostTest {
     }
 
     @Test
-    void checks_of_large_ranges_against_a_long_history_are_limited() {
+    void too_many_large_range_checks_against_a_long_history_are_rejected() {
         fillHistory("checked");
         long since = fillHistory("rows");
         Transaction.Builder checks = Transaction.builder().ifUnchanged("checked", KeyRange.all(), since);

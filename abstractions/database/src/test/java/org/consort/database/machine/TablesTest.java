@@ -50,7 +50,7 @@ class TablesTest {
     }
 
     @Test
-    void what_one_member_puts_all_others_read() {
+    void row_written_at_one_member_is_readable_at_all_members() {
         long revision = put("k", "v");
         for (int i = 0; i < 3; i++) {
             Row row = cluster.at(i).get("t", Key.of("k")).orElseThrow();
@@ -60,7 +60,7 @@ class TablesTest {
     }
 
     @Test
-    void a_table_that_is_not_there_is_refused() {
+    void writing_to_a_missing_table_and_creating_an_existing_table_are_rejected() {
         Outcome<Long> reply = cluster.settled(Outcome.of(a.put("acounts", Key.of("k"), new byte[1])));
         assertEquals(Optional.of(DatabaseError.NO_SUCH_TABLE), reply.rejection());
         assertTrue(reply.toString().contains("'acounts'"), reply.toString());
@@ -70,7 +70,7 @@ class TablesTest {
     }
 
     @Test
-    void compare_and_put_writes_only_what_it_has_seen() {
+    void put_if_revision_succeeds_only_if_the_revision_matches() {
         assertTrue(cluster.settled(Outcome.of(a.putIfRevision("t", Key.of("k"), 0, bytes("1"))))
                 .isDone());
         long revision = a.get("t", Key.of("k")).orElseThrow().revision();
@@ -84,7 +84,7 @@ class TablesTest {
     }
 
     @Test
-    void a_row_that_was_deleted_and_forgotten_can_be_made_again() {
+    void deleted_and_compacted_row_can_be_created_again() {
         put("k", "old");
         cluster.settled(a.delete("t", Key.of("k")));
         cluster.settled(a.compact(a.revision()));
@@ -95,7 +95,7 @@ class TablesTest {
     }
 
     @Test
-    void a_table_that_is_made_again_has_no_row_of_the_one_before() {
+    void recreated_table_has_no_rows_of_the_dropped_table() {
         put("k", "old");
         cluster.settled(a.drop("t"));
         cluster.settled(a.create("t"));
@@ -111,7 +111,7 @@ class TablesTest {
     }
 
     @Test
-    void what_is_too_large_or_no_name_is_said_at_once() {
+    void oversized_or_invalid_arguments_are_rejected_immediately() {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> Outcome.of(a.put("t", Key.of("k"), new byte[Transaction.MAX_VALUE_BYTES + 1])));
@@ -123,7 +123,7 @@ class TablesTest {
     }
 
     @Test
-    void an_unknown_setting_is_refused_with_the_nearest_known() {
+    void unknown_setting_is_rejected_with_the_closest_known_name() {
         IllegalArgumentException why = assertThrows(
                 IllegalArgumentException.class,
                 () -> new DatabaseFactory()
@@ -134,7 +134,7 @@ class TablesTest {
     }
 
     @Test
-    void rows_that_a_node_has_no_memory_for_are_refused_and_others_can_be_changed_and_deleted() {
+    void at_the_heap_limit_new_rows_are_rejected_but_updates_and_deletes_succeed() {
         byte[] value = new byte[Transaction.MAX_VALUE_BYTES];
         cluster.settled(a.create("u"));
         int rows = (int) (Cluster.HEAP_BYTES / ((2 << 20) + Limits.ROW_HEAP_BYTES + Long.BYTES));
@@ -177,7 +177,7 @@ class TablesTest {
     }
 
     @Test
-    void transactions_that_disturb_each_other_wait_for_their_turn() {
+    void conflicting_transactions_are_queued_and_all_commit_with_few_retries() {
         List<CompletableFuture<Outcome<Integer>>> all = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             all.add(Outcome.of(cluster.at(i % 3).transact(session -> {
@@ -207,7 +207,7 @@ class TablesTest {
     }
 
     @Test
-    void a_limited_scan_has_read_only_what_it_returned() {
+    void scan_with_a_limit_does_not_conflict_with_writes_beyond_the_returned_rows() {
         put("job1", "x");
         put("job2", "x");
         var taken = Outcome.of(a.transact(session -> {
@@ -237,7 +237,7 @@ class TablesTest {
     }
 
     @Test
-    void a_reading_shows_one_revision_while_others_write() {
+    void snapshot_shows_a_fixed_revision_despite_later_writes() {
         put("a", "1");
         long before = put("b", "1");
         try (DatabaseSnapshot reading = a.snapshot()) {
@@ -262,7 +262,7 @@ class TablesTest {
     }
 
     @Test
-    void what_was_compacted_is_not_read_and_what_is_pinned_is() {
+    void compacted_revision_is_readable_only_through_a_snapshot_opened_earlier() {
         long old = put("a", "1");
         DatabaseSnapshot pinned = a.snapshotAt(old);
         long next = put("a", "2");
@@ -276,7 +276,7 @@ class TablesTest {
     }
 
     @Test
-    void a_snapshot_whose_request_was_cancelled_keeps_no_rows() {
+    void cancelled_snapshot_request_does_not_pin_any_rows() {
         put("a", "1");
         assertTrue(a.linearizableSnapshot().cancel(false));
         cluster.settle();
@@ -288,7 +288,7 @@ class TablesTest {
     }
 
     @Test
-    void a_node_shows_nothing_of_the_log_before_its_first_join() {
+    void node_serves_no_reads_or_watch_events_before_its_first_join() {
         List<Long> heard = new ArrayList<>();
         Cluster.Node joiner = cluster.prepare(0);
         Database database = (Database) joiner.model.api();
@@ -316,7 +316,7 @@ class TablesTest {
     }
 
     @Test
-    void a_step_copies_its_value() {
+    void put_step_makes_a_defensive_copy_of_its_value() {
         byte[] value = {'1'};
         TransactionStep step = new TransactionStep.Put("t", Key.of("a"), ByteBuffer.wrap(value), Optional.empty(), 0);
         value[0] = '2';
@@ -325,7 +325,7 @@ class TablesTest {
     }
 
     @Test
-    void a_transaction_does_all_or_nothing() {
+    void transaction_applies_all_of_its_steps_or_none() {
         cluster.settled(a.submit(Transaction.builder()
                 .add("t", Key.of("x"), 100)
                 .add("t", Key.of("y"), 5)
@@ -354,7 +354,7 @@ class TablesTest {
     }
 
     @Test
-    void a_range_that_was_written_since_is_a_conflict() {
+    void if_unchanged_check_fails_if_the_range_was_written_after_the_given_revision() {
         long before = put("a", "1");
         Transaction check = Transaction.builder()
                 .ifUnchanged("t", KeyRange.of("a", "c"), before)
@@ -368,7 +368,7 @@ class TablesTest {
     }
 
     @Test
-    void an_optimistic_transaction_begins_again_when_others_were_faster() {
+    void optimistic_transaction_is_retried_after_a_conflicting_write() {
         put("n", "0");
         int[] runs = {0};
         var first = Outcome.of(a.transact(session -> {
@@ -386,7 +386,7 @@ class TablesTest {
     }
 
     @Test
-    void a_session_reads_what_it_has_written_and_nobody_else_does_before_it_commits() {
+    void session_reads_its_own_writes_which_are_invisible_to_others_until_commit() {
         put("a", "1");
         put("b", "1");
         var done = Outcome.of(a.transact(session -> {
@@ -423,7 +423,7 @@ class TablesTest {
     }
 
     @Test
-    void a_quota_refuses_what_does_not_fit_and_clears_by_itself() {
+    void write_over_the_quota_is_rejected_until_a_delete_frees_space() {
         cluster.settled(a.create("small", 400));
         for (int i = 0; i < 3; i++) {
             cluster.settled(a.put("small", Key.of("k" + i), new byte[50]));
@@ -436,7 +436,7 @@ class TablesTest {
     }
 
     @Test
-    void a_row_expires_in_the_time_of_the_log_and_not_before() {
+    void row_expires_in_log_time_and_not_early() {
         cluster.settled(a.submit(Transaction.builder()
                 .put("t", Key.of("k"), bytes("v"), Duration.ofMillis(250))
                 .build()));
@@ -452,7 +452,7 @@ class TablesTest {
     }
 
     @Test
-    void the_time_of_the_log_goes_on_when_its_oldest_member_dies() {
+    void log_time_keeps_advancing_after_the_oldest_member_crashes() {
         cluster.settled(a.submit(Transaction.builder()
                 .put("t", Key.of("k"), bytes("v"), Duration.ofMillis(250))
                 .build()));
@@ -463,7 +463,7 @@ class TablesTest {
     }
 
     @Test
-    void a_watch_hears_every_event_of_its_range_in_order() {
+    void watch_receives_every_event_of_its_range_in_order() {
         RecordingListener heard = new RecordingListener();
         b.watch(Watch.of("t", KeyRange.prefix("k")), heard);
         put("k1", "1");
@@ -478,13 +478,13 @@ class TablesTest {
     }
 
     @Test
-    void a_watch_that_is_closed_before_its_first_callback_ends() {
+    void closing_a_watch_before_its_first_callback_does_not_hang() {
         b.watch(Watch.of("t", KeyRange.all()), new RecordingListener()).close();
         assertTimeoutPreemptively(Duration.ofSeconds(20), cluster::settle);
     }
 
     @Test
-    void a_watch_says_what_was_compacted_before_it_heard_of_it() {
+    void watch_from_a_compacted_revision_reports_the_gap_and_then_continues() {
         put("k1", "1");
         cluster.settled(a.compact(a.revision()));
         put("k2", "1");
@@ -495,7 +495,7 @@ class TablesTest {
     }
 
     @Test
-    void a_joiner_has_it_all_with_the_history() {
+    void joiner_receives_all_rows_with_their_history_and_expiry_times() {
         long first = put("k1", "1");
         put("k1", "2");
         cluster.settled(a.submit(Transaction.builder()
@@ -517,7 +517,7 @@ class TablesTest {
     }
 
     @Test
-    void what_leaves_the_history_is_forgotten_and_its_rows_stay() {
+    void history_overflow_discards_old_versions_but_keeps_current_rows() {
         put("once", "1");
         long first = put("k", "0");
         for (int i = 0; i < 1_200; i++) {

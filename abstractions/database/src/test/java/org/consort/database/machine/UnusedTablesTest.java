@@ -36,7 +36,7 @@ class UnusedTablesTest {
     }
 
     @Test
-    void at_the_limit_the_oldest_unused_table_of_a_map_makes_room() {
+    void at_the_table_limit_the_oldest_unused_map_table_is_dropped_to_make_room() {
         for (String table : List.of("empty", "map.full", "map.old", "map.new")) {
             cluster.settled(database.create(table));
         }
@@ -73,7 +73,7 @@ class UnusedTablesTest {
     }
 
     @Test
-    void watches_continue_without_a_gap_even_at_a_member_that_joins_later() {
+    void watches_have_no_gap_when_an_unused_table_is_dropped_even_at_a_later_joiner() {
         long first = cluster.settled(database.create("t"));
         List<String> live = watch(database, first);
         cluster.settled(database.put("t", KEY, new byte[1]));

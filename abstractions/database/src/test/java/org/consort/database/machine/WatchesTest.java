@@ -118,7 +118,7 @@ class WatchesTest {
     }
 
     @BeforeEach
-    void make_a_table() {
+    void create_table() {
         apply(RequestCodec.create("t", 1 << 20));
     }
 
@@ -136,7 +136,7 @@ class WatchesTest {
     }
 
     @Test
-    void a_write_takes_no_work_for_watches_that_it_does_not_touch() {
+    void write_does_no_work_for_watches_on_other_keys() {
         int[] calls = new int[20_000];
         List<Watch> watches = IntStream.range(0, calls.length)
                 .mapToObj(i -> Watch.of("t", KeyRange.only(Key.of("k" + i))))
@@ -173,7 +173,7 @@ class WatchesTest {
     }
 
     @Test
-    void a_compaction_does_not_overtake_a_watch_that_was_up_to_date() {
+    void watch_that_was_up_to_date_loses_no_events_to_a_compaction() {
         Noted noted = new Noted(new ArrayList<>());
         database.watch(Watch.of("t", KeyRange.all()), noted);
         node.settle();
@@ -190,7 +190,7 @@ class WatchesTest {
     }
 
     @Test
-    void a_watch_begins_before_the_compacted_revision_if_no_write_lies_between() {
+    void watch_can_start_before_the_compacted_revision_if_it_misses_no_write() {
         long dropped = put("a");
         index += 5;
         long kept = put("a");
@@ -209,8 +209,7 @@ class WatchesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void a_watch_reports_that_the_state_of_another_timeline_took_over_whatever_its_revision(int writes)
-            throws IOException {
+    void watch_reports_a_gap_when_the_member_adopts_the_state_of_another_timeline(int writes) throws IOException {
         Noted noted = new Noted(new ArrayList<>());
         database.watch(Watch.of("t", KeyRange.all()), noted);
         Cluster.Node other = new Cluster(1).nodes.get(0);
@@ -257,7 +256,7 @@ class WatchesTest {
     }
 
     @Test
-    void a_listener_that_fails_keeps_no_event_from_itself_or_others() {
+    void exception_in_a_listener_loses_no_events_for_that_listener_or_any_other() {
         List<String> heard = new ArrayList<>();
         for (String name : List.of("a", "b")) {
             database.watch(Watch.of("t", KeyRange.all()), new Reaction(() -> {
@@ -275,7 +274,7 @@ class WatchesTest {
     }
 
     @Test
-    void a_listener_can_end_its_watch_and_others() {
+    void listener_can_close_its_own_watch_and_other_watches() {
         List<Registration> all = new ArrayList<>();
         List<String> heard = new ArrayList<>();
         for (String name : List.of("a", "b")) {
@@ -312,7 +311,7 @@ class WatchesTest {
      */
     @ParameterizedTest
     @MethodSource("seeds")
-    void each_watch_is_told_of_everything_in_its_range_once_and_in_order(long seed) throws IOException {
+    void each_watch_receives_every_event_in_its_range_once_and_in_order(long seed) throws IOException {
         SeededRandom random = new SeededRandom(seed);
         for (int step = 0; step < 2_000; step++) {
             switch (random.below(100)) {

@@ -35,7 +35,7 @@ class WriteHistoryTest {
     private long at = 10_000;
 
     @BeforeEach
-    void make_a_row_with_some_versions() {
+    void create_row_with_several_versions() {
         cluster.settled(database.create("t"));
         for (byte i = 0; i < 5; i++) {
             cluster.settled(database.put("t", Key.of(KEY), new byte[] {i}));
@@ -43,7 +43,7 @@ class WriteHistoryTest {
     }
 
     @Test
-    void an_open_reading_keeps_one_version_more_of_a_row_however_often_that_is_written() {
+    void open_snapshot_retains_only_one_extra_version_of_a_frequently_written_row() {
         try (DatabaseSnapshot first = database.snapshot()) {
             overwrite(KEPT + 200);
             try (DatabaseSnapshot second = database.snapshot()) {
@@ -62,7 +62,7 @@ class WriteHistoryTest {
     }
 
     @Test
-    void deleted_rows_that_only_a_reading_keeps_do_not_change_the_cost_of_a_check() {
+    void deleted_rows_retained_only_for_a_snapshot_do_not_change_the_cost_of_a_range_check() {
         cluster.settled(database.create("other"));
         try (DatabaseSnapshot reading = database.snapshot()) {
             long since = cluster.settled(database.delete("t", Key.of(KEY)));
@@ -96,7 +96,7 @@ class WriteHistoryTest {
     }
 
     @Test
-    void what_a_snapshot_leaves_behind_is_forgotten_bit_by_bit() {
+    void versions_retained_for_a_closed_snapshot_are_freed_incrementally() {
         for (int row = 0; row < 1_000; row++) {
             write(ByteBuffer.allocate(4).putInt(row).array());
         }
@@ -117,7 +117,7 @@ class WriteHistoryTest {
     }
 
     @Test
-    void what_was_served_last_is_readable_until_the_next_comes_unless_both_would_take_too_much() {
+    void old_state_stays_readable_while_new_state_loads_unless_both_need_too_much_memory() {
         DatabaseStateMachine last = cluster.nodes.get(0).machine;
         long taken = last.state().store().heapBytes();
         assertEquals(KEY.length + 1 + Limits.ROW_HEAP_BYTES, taken);
@@ -134,7 +134,7 @@ class WriteHistoryTest {
     }
 
     @Test
-    void a_snapshot_is_the_same_however_late_it_is_written() throws IOException {
+    void snapshot_content_does_not_depend_on_when_it_is_serialized() throws IOException {
         byte[] early = cluster.nodes.get(0).save();
         try (Snapshot late = cluster.nodes.get(0).machine.snapshot()) {
             overwrite(2 * KEPT);
@@ -146,7 +146,7 @@ class WriteHistoryTest {
 
     /** A reader that has fallen behind reads what the writer is about to overwrite. */
     @Test
-    void a_reader_at_the_end_of_the_history_skips_no_write() throws InterruptedException {
+    void concurrent_reader_of_the_oldest_history_entries_skips_no_write() throws InterruptedException {
         WriteHistory history = new WriteHistory(0);
         RowVersions row = new RowVersions(new Table("t", 1, 1), KEY);
         Thread writer = new Thread(() -> {

@@ -15,7 +15,7 @@ class ConvergencePictureTest {
     private static final Path PICTURE = Path.of("../../docs/guide/equilibrium.svg");
 
     @Test
-    void the_picture_is_what_members_do() throws IOException {
+    void chart_in_the_documentation_matches_the_simulation() throws IOException {
         String drawn = ConvergencePicture.draw();
         if (Boolean.getBoolean("picture.update")) {
             Files.writeString(PICTURE, drawn);

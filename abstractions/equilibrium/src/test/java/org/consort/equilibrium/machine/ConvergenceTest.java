@@ -26,7 +26,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void a_join_has_what_everybody_proposed() {
+    void max_map_converges_to_the_merge_of_all_proposals() {
         Cluster cluster = new Cluster(4);
         List<Agreement<Map<String, Long>>> all = open(cluster, "seen", new MaxMap());
         for (int i = 0; i < 4; i++) {
@@ -41,7 +41,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void an_update_keeps_a_proposal_from_after_its_snapshot_and_repeats_no_earlier_one() {
+    void model_update_keeps_a_proposal_made_after_its_snapshot_and_repeats_no_earlier_proposal() {
         Cluster cluster = new Cluster(2);
         ConcurrentMap<String, Object> shared = new ConcurrentHashMap<>();
         Cluster.Node old = cluster.nodes.get(0);
@@ -67,7 +67,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void a_midpoint_lies_between() {
+    void midpoint_settles_between_the_smallest_and_the_largest_proposal() {
         Cluster cluster = new Cluster(5);
         List<Agreement<Double>> all = open(cluster, "x", new Midpoint(0.001));
         for (int i = 0; i < 5; i++) {
@@ -80,7 +80,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void an_average_counts_each_once() {
+    void average_counts_each_proposing_member_once() {
         Cluster cluster = new Cluster(5);
         List<Agreement<Double>> all = open(cluster, "x", new Average(0.001));
         for (int i = 0; i < 4; i++) {
@@ -95,7 +95,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void it_costs_two_messages_and_one_entry_a_member_and_then_nothing() {
+    void settling_costs_two_messages_and_one_log_entry_per_member_and_then_traffic_stops() {
         Cluster cluster = new Cluster(5);
         List<Agreement<Double>> all = open(cluster, "x", new Midpoint(0.001));
         assertEquals(List.of(0L, 1L), List.of(cluster.said, cluster.ordered));
@@ -110,7 +110,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void an_agreement_that_nobody_uses_costs_nothing_when_members_come_and_go() {
+    void unused_agreement_causes_no_traffic_when_members_join_or_crash() {
         Cluster cluster = new Cluster(3);
         open(cluster, "unused", new MaxMap());
         open(cluster, "neither", new Average(0.001));
@@ -122,7 +122,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void who_comes_late_has_what_was_settled_even_if_all_others_go() {
+    void joiner_keeps_the_settled_value_even_if_all_other_members_crash() {
         Cluster cluster = new Cluster(2);
         List<Agreement<Double>> all = open(cluster, "x", new Midpoint(0.001));
         all.get(0).propose(3.0);
@@ -138,7 +138,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void a_proposal_right_after_the_join_is_counted() {
+    void proposal_made_right_after_a_member_joins_is_counted() {
         Cluster cluster = new Cluster(3);
         List<Agreement<Double>> all = open(cluster, "x", new Average(0.001));
         all.get(0).propose(1.0);

@@ -68,7 +68,7 @@ class FreezeTest {
     }
 
     @Test
-    void a_proposal_during_a_freeze_is_in_the_next_one() {
+    void proposal_made_during_a_freeze_is_included_in_the_next_freeze() {
         var first = stalledFreeze();
         at(0, AVERAGE).propose(5.0);
         var second = at(0, AVERAGE).freeze();
@@ -79,7 +79,7 @@ class FreezeTest {
     }
 
     @Test
-    void held_proposals_count_after_the_caller_has_died() {
+    void proposals_held_back_by_a_freeze_take_effect_when_the_freezing_member_crashes() {
         var freeze = stalledFreeze();
         at(1, AVERAGE).propose(7.0);
         cluster.nodes.get(2).isCut = false;
@@ -91,7 +91,7 @@ class FreezeTest {
     }
 
     @Test
-    void the_frozen_value_has_a_proposal_whose_retraction_was_refused_but_no_later_one() {
+    void freeze_includes_an_earlier_proposal_whose_retraction_was_rejected_but_no_later_proposal() {
         Agreement<Double> load = open(AVERAGE);
         load.propose(1.0);
         cluster.settle();
@@ -126,7 +126,7 @@ class FreezeTest {
     }
 
     @Test
-    void a_settled_value_is_frozen_with_one_entry() {
+    void freezing_a_settled_value_needs_only_one_log_entry() {
         open(AVERAGE).propose(1.0);
         cluster.settle();
         long before = cluster.ordered;
@@ -137,7 +137,7 @@ class FreezeTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void there_is_no_value_until_any_member_has_proposed(AgreementKind<Object> kind) {
+    void freeze_is_rejected_until_some_member_has_proposed_a_value(AgreementKind<Object> kind) {
         cluster.nodes.forEach(FreezeTest::register);
         Agreement<Object> agreement = open(kind);
         for (int i = 0; i < 2; i++) {
@@ -168,7 +168,7 @@ class FreezeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"works again", "is closed", "loses its agreement"})
-    void a_node_has_a_condition_until_its_failing_move_function(String end) {
+    void node_is_degraded_until_its_failing_move_function_recovers_or_is_removed(String end) {
         CustomKind kind = new CustomKind("broken", 0.1);
         RuntimeException planted = new IllegalStateException("planted");
         AtomicBoolean fails = new AtomicBoolean(true);
@@ -198,7 +198,7 @@ class FreezeTest {
     }
 
     @Test
-    void a_caller_that_is_cut_off_from_the_log_does_not_wait_forever() {
+    void freeze_times_out_with_an_unknown_outcome_if_the_log_is_unavailable() {
         var freeze = stalledFreeze();
         cluster.nodes.forEach(node -> node.rejects = true);
         cluster.pass((AgreementState.FREEZE_TIMEOUT_GAPS + 20) * Cluster.GAP);
@@ -208,7 +208,7 @@ class FreezeTest {
     }
 
     @Test
-    void waiting_callers_are_bounded_and_a_drop_rejects_them() {
+    void freeze_queue_is_bounded_and_dropping_the_agreement_rejects_all_queued_freezes() {
         var freezes = new ArrayList<>(List.of(stalledFreeze()));
         for (int i = 0; i < FreezeCallers.MAX_QUEUED; i++) {
             freezes.add(Outcome.of(at(0, AVERAGE).freeze()));

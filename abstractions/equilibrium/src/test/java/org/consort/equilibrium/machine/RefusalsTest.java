@@ -31,7 +31,7 @@ class RefusalsTest {
     private final Agreement<Double> load = equilibrium.agreement("load", new Average(0.1));
 
     @Test
-    void values_that_are_none() {
+    void invalid_values_names_and_tolerances_are_rejected() {
         cluster.settled(load.open());
         refused("only finite numbers", () -> load.propose(Double.NaN));
         refused("only finite numbers", () -> load.propose(Double.NEGATIVE_INFINITY));
@@ -60,7 +60,7 @@ class RefusalsTest {
     }
 
     @Test
-    void agreements_that_are_none_or_others() {
+    void using_a_missing_agreement_or_the_wrong_kind_is_rejected() {
         refused(AgreementError.NO_SUCH_AGREEMENT, "open it first", () -> load.propose(1.0));
         cluster.settled(load.open());
         Agreement<Double> other = equilibrium.agreement("load", new Average(0.2));
@@ -74,7 +74,7 @@ class RefusalsTest {
     }
 
     @Test
-    void joined_values_are_bounded() {
+    void size_of_a_merged_map_and_of_its_keys_is_limited() {
         Agreement<Map<String, Long>> seen = equilibrium.agreement("seen", new MaxMap());
         cluster.settled(seen.open());
         Map<String, Long> most = new HashMap<>();
@@ -109,7 +109,7 @@ class RefusalsTest {
     }
 
     @Test
-    void a_custom_move_function_is_registered_and_stays_between() {
+    void custom_move_function_must_be_registered_and_return_a_value_between_its_inputs() {
         Agreement<Double> own = equilibrium.agreement("own", new CustomKind("wild", 0.1));
         cluster.settled(own.open());
         refused(AgreementError.NO_SUCH_FUNCTION, "register it first", () -> own.propose(1.0));
@@ -124,7 +124,7 @@ class RefusalsTest {
     }
 
     @Test
-    void a_member_without_the_move_function_follows() {
+    void member_without_the_move_function_adopts_the_value_of_the_other_members() {
         Agreement<Double> own = equilibrium.agreement("own", new CustomKind("half", 0.1));
         cluster.settled(own.open());
         for (Cluster.Node node : List.of(cluster.nodes.get(0), cluster.nodes.get(1))) {
@@ -139,7 +139,7 @@ class RefusalsTest {
     }
 
     @Test
-    void bytes_of_enemies_are_counted_and_survived() {
+    void malformed_messages_are_counted_and_do_not_crash_the_member() {
         cluster.settled(load.open());
         load.propose(1.0);
         cluster.settle();

@@ -43,7 +43,7 @@ class UnreliableNetworkTest {
     private final SettledValuesAgree settledValuesAgree = new SettledValuesAgree();
 
     @Test
-    void each_kind_keeps_its_promise_on_any_network() {
+    void guarantees_of_each_agreement_kind_hold_under_random_faults() {
         int settled = 0;
         int learned = 0;
         for (long seed = 1; seed <= Seeds.scaled(60); seed++) {

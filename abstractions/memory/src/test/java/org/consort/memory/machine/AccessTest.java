@@ -37,12 +37,12 @@ class AccessTest {
     private final Region there = otherSession.region("r");
 
     @BeforeEach
-    void make_a_region() {
+    void create_region() {
         cluster.settled(memory.create("r", SIZE));
     }
 
     @Test
-    void numbers_of_all_types_lie_little_endian_wherever_they_are() {
+    void numbers_of_all_types_are_stored_little_endian_at_any_offset() {
         for (long offset : new long[] {0, 8, 3, 61, 65_533, 65_536 * 2 - 1}) {
             here.setByte(offset, (byte) -3);
             here.setShort(offset + 8, (short) -300);
@@ -72,7 +72,7 @@ class AccessTest {
     }
 
     @Test
-    void bytes_cross_chunks() {
+    void byte_arrays_can_span_chunk_boundaries() {
         byte[] bytes = new byte[60_000];
         for (int i = 0; i < bytes.length; i++) {
             bytes[i] = (byte) (i * 31);
@@ -86,7 +86,7 @@ class AccessTest {
     }
 
     @Test
-    void two_members_that_write_to_different_bytes_of_a_word_do_not_undo_each_others() {
+    void concurrent_writes_to_different_bytes_of_one_word_are_both_preserved() {
         here.setByte(0, (byte) 1);
         here.setByte(2, (byte) 3);
         there.setByte(1, (byte) 2);
@@ -100,7 +100,7 @@ class AccessTest {
     }
 
     @Test
-    void atomic_operations_tell_what_was_there() {
+    void atomic_operations_return_the_previous_value() {
         assertEquals(0L, done(here.getAndAdd(NumberType.LONG, 8, 5L)));
         assertEquals(5L, done(there.getAndAdd(NumberType.LONG, 8, -2L)));
         assertEquals(3L, done(here.getAndSet(NumberType.LONG, 8, 0xF0L)));
@@ -115,7 +115,7 @@ class AccessTest {
     }
 
     @Test
-    void atomic_operations_wrap_and_round_as_java_does_and_leave_the_bytes_beside_alone() {
+    void atomic_operations_overflow_and_round_as_in_java_and_preserve_adjacent_bytes() {
         cluster.settled(here.setRelease(0, new byte[] {1, 2, 3, 4, 5, 6, 7, 8}));
         assertEquals((byte) 3, done(here.getAndAdd(NumberType.BYTE, 2, (byte) 127)));
         assertEquals((short) 0x0605, done(here.getAndAdd(NumberType.SHORT, 4, Short.MAX_VALUE)));
@@ -130,7 +130,7 @@ class AccessTest {
     }
 
     @Test
-    void an_atomic_operation_takes_along_what_was_written_before_it_and_sees_it() {
+    void atomic_operation_sees_and_releases_the_earlier_writes_of_its_session() {
         here.setInt(0, 40);
         here.setInt(64, 1);
         assertEquals(40, done(here.getAndAdd(NumberType.INT, 0, 2)));
@@ -140,7 +140,7 @@ class AccessTest {
     }
 
     @Test
-    void what_is_outside_or_lies_askew_is_said_at_once() {
+    void out_of_bounds_misaligned_or_invalid_arguments_are_rejected_immediately() {
         assertThrows(IndexOutOfBoundsException.class, () -> here.getLong(SIZE - 7));
         assertThrows(IndexOutOfBoundsException.class, () -> here.getByte(-1));
         assertThrows(IndexOutOfBoundsException.class, () -> here.setLong(Long.MAX_VALUE, 1));
@@ -157,7 +157,7 @@ class AccessTest {
     }
 
     @Test
-    void a_region_that_is_there_is_as_good_if_it_has_the_same_size() {
+    void creating_an_existing_region_succeeds_only_with_the_same_size() {
         long made = cluster.settled(memory.create("s", 10));
         assertEquals(made, cluster.settled(cluster.at(2).create("s", 10)));
         assertRefused(MemoryError.REGION_EXISTS, cluster.at(1).create("s", 11));
@@ -165,7 +165,7 @@ class AccessTest {
     }
 
     @Test
-    void a_quota_refuses_and_clears_by_itself() {
+    void region_over_the_quota_is_rejected_until_another_region_is_dropped() {
         assertRefused(MemoryError.QUOTA, memory.create("large", Cluster.LIMIT_BYTES - SIZE + 1));
         done(memory.create("large", Cluster.LIMIT_BYTES - SIZE));
         assertRefused(MemoryError.QUOTA, cluster.at(2).create("small", 1));
@@ -175,7 +175,7 @@ class AccessTest {
     }
 
     @Test
-    void a_region_that_is_not_there_is_refused() {
+    void access_to_a_missing_region_is_rejected() {
         Region none = session.region("rr");
         assertEquals(
                 Optional.of(MemoryError.NO_SUCH_REGION),
@@ -191,7 +191,7 @@ class AccessTest {
     }
 
     @Test
-    void a_region_that_was_dropped_and_made_anew_is_another() {
+    void recreated_region_is_empty_and_rejects_buffered_writes_to_the_dropped_region() {
         here.setLong(0, 1);
         assertEquals(0, there.getLong(0));
         done(cluster.at(2).drop("r"));
@@ -209,7 +209,7 @@ class AccessTest {
     }
 
     @Test
-    void a_volatile_read_sees_what_a_plain_one_misses_and_a_region_that_was_made_elsewhere() {
+    void volatile_read_sees_writes_and_new_regions_that_a_lagging_plain_read_misses() {
         Cluster.Node late = cluster.nodes.get(1);
         late.lags = true;
         done(here.setVolatile(NumberType.LONG, 0, 7L));
@@ -226,7 +226,7 @@ class AccessTest {
     }
 
     @Test
-    void a_bounded_read_asks_only_if_it_has_to() {
+    void bounded_staleness_read_contacts_the_group_only_if_the_local_copy_may_be_too_old() {
         AtomicLong clock = new AtomicLong(1_000);
         Session bounded = Session.on(cluster.at(1), clock::get);
         Region region = bounded.region("r");
@@ -252,7 +252,7 @@ class AccessTest {
     }
 
     @Test
-    void a_read_bounded_by_entries_asks_again_when_so_many_have_gone_by() {
+    void read_bounded_by_entry_count_contacts_the_group_again_after_that_many_entries() {
         StalenessBound two = StalenessBound.maxBehind(2);
         assertFalse(Outcome.of(there.get(NumberType.LONG, 0, two)).isDone());
         cluster.settle();
@@ -265,7 +265,7 @@ class AccessTest {
     }
 
     @Test
-    void an_unknown_setting_is_refused_with_the_nearest_known() {
+    void unknown_setting_is_rejected_with_the_closest_known_name() {
         IllegalArgumentException why = assertThrows(
                 IllegalArgumentException.class,
                 () -> new MemoryFactory()

@@ -27,26 +27,26 @@ class BadInputTest {
     private final Region region = Session.on(memory).region("r");
 
     @BeforeEach
-    void make_a_region() {
+    void create_region() {
         cluster.settled(memory.create("r", 64));
     }
 
     @Test
-    void a_length_that_is_none_is_said_at_once() {
+    void invalid_lengths_are_rejected_immediately() {
         assertMessage("read 0 to 65536", () -> Outcome.of(region.getVolatile(0, -1)));
         assertMessage("read 0 to 65536", () -> Outcome.of(region.getAcquire(0, Region.MAX_READ_BYTES + 1)));
         assertMessage("a length of at least 1", () -> RegionWatch.of("r", 0, 0));
     }
 
     @Test
-    void a_bound_of_staleness_that_is_none_is_said_however_it_is_made() {
+    void invalid_staleness_bounds_are_rejected_by_constructors_and_factory_methods() {
         assertMessage("use 0 to", () -> new StalenessBound.Age(Duration.ofSeconds(Long.MAX_VALUE)));
         assertMessage("use 0 to", () -> StalenessBound.within(Duration.ofMillis(-1)));
         assertMessage("use 0 or more", () -> new StalenessBound.Behind(-1));
     }
 
     @Test
-    void nothing_in_the_place_of_something_is_named_at_once() {
+    void null_arguments_are_rejected_immediately_with_the_parameter_name() {
         assertNamed("value", () -> Outcome.of(region.getAndAdd(NumberType.LONG, 0, null)));
         assertNamed("listener", () -> memory.watch(RegionWatch.of("r"), null));
         assertEquals(0, region.getLong(0));

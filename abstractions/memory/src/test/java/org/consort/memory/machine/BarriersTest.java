@@ -23,7 +23,7 @@ class BarriersTest {
     private final Cluster cluster = new Cluster(3);
 
     @Test
-    void the_last_to_come_lets_all_pass_at_one_place_of_the_log() {
+    void last_arrival_releases_all_parties_at_the_same_log_index() {
         List<CompletableFuture<Outcome<BarrierResult>>> waiting = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             waiting.forEach(each -> assertFalse(each.isDone()));
@@ -39,7 +39,7 @@ class BarriersTest {
     }
 
     @Test
-    void who_passes_sees_what_was_written_before_by_those_who_came() {
+    void writes_made_before_the_barrier_are_visible_to_all_parties_after_it() {
         cluster.settled(cluster.at(0).create("r", 64));
         List<Region> regions = new ArrayList<>();
         List<CompletableFuture<Outcome<BarrierResult>>> passed = new ArrayList<>();
@@ -60,7 +60,7 @@ class BarriersTest {
     }
 
     @Test
-    void who_waited_when_the_bundle_was_replaced_does_not_count_though_the_group_is_busy_then() {
+    void arrival_is_withdrawn_after_a_bundle_update_even_if_the_group_is_busy_at_first() {
         Cluster.Node node = cluster.nodes.get(0);
         cluster.at(0).awaitBarrier("b", 2);
         cluster.settle();
@@ -78,7 +78,7 @@ class BarriersTest {
     }
 
     @Test
-    void who_has_given_up_does_not_count() {
+    void cancelled_or_timed_out_arrival_is_not_counted() {
         CompletableFuture<Outcome<BarrierResult>> cancelled =
                 Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
@@ -101,7 +101,7 @@ class BarriersTest {
     }
 
     @Test
-    void who_gives_up_and_arrives_again_at_once_counts_once() {
+    void party_that_cancels_and_immediately_arrives_again_is_counted_once() {
         var applied = Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
         var onItsWay = new CompletableFuture<CompletableFuture<Outcome<BarrierResult>>>();
@@ -120,7 +120,7 @@ class BarriersTest {
     }
 
     @Test
-    void a_session_that_gives_up_and_arrives_again_at_once_counts_once() {
+    void session_that_cancels_and_immediately_arrives_again_is_counted_once() {
         cluster.settled(cluster.at(0).create("r", 8));
         Session session = Session.on(cluster.at(0));
         session.region("r").setLong(0, 1);
@@ -135,7 +135,7 @@ class BarriersTest {
     }
 
     @Test
-    void who_completes_the_future_with_a_value_of_its_own_does_not_count() {
+    void party_that_completes_its_own_future_is_no_longer_counted() {
         var first = Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
         first.complete(new Outcome.Unknown<>("as by completeOnTimeout"));
@@ -148,7 +148,7 @@ class BarriersTest {
     }
 
     @Test
-    void a_party_that_completes_the_future_asynchronously_does_not_count() {
+    void party_that_completes_its_own_future_asynchronously_is_no_longer_counted() {
         var direct = cluster.at(0).awaitBarrier("b", 3);
         var ofSession = Session.on(cluster.at(0)).awaitBarrier("b", 3);
         cluster.settle();
@@ -164,7 +164,7 @@ class BarriersTest {
     }
 
     @Test
-    void who_leaves_the_view_does_not_count() {
+    void arrival_of_a_member_that_leaves_the_view_is_not_counted() {
         CompletableFuture<Outcome<BarrierResult>> gone =
                 Outcome.of(cluster.at(2).awaitBarrier("b", 2));
         cluster.settle();
@@ -178,7 +178,7 @@ class BarriersTest {
     }
 
     @Test
-    void another_number_of_parties_is_refused_as_long_as_somebody_waits() {
+    void different_party_count_is_rejected_while_a_party_is_waiting() {
         CompletableFuture<Outcome<BarrierResult>> one = Outcome.of(cluster.at(0).awaitBarrier("b", 3));
         cluster.settle();
         assertEquals(
@@ -193,7 +193,7 @@ class BarriersTest {
     }
 
     @Test
-    void a_joiner_finds_who_waits_and_can_be_the_last() {
+    void joiner_receives_the_waiting_arrivals_and_can_complete_the_barrier() {
         CompletableFuture<Outcome<BarrierResult>> one = Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
         cluster.join();
@@ -203,7 +203,7 @@ class BarriersTest {
     }
 
     @Test
-    void as_many_as_are_bearable_wait() {
+    void number_of_waiting_arrivals_is_limited() {
         for (int i = 0; i < Limits.ARRIVALS; i++) {
             cluster.at(0).awaitBarrier("b" + i / 4000, 4001);
         }

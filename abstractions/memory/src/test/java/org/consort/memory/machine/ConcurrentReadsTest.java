@@ -39,7 +39,7 @@ class ConcurrentReadsTest {
     }
 
     @Test
-    void who_sees_a_part_of_an_entry_sees_all_of_it_wherever_it_is() throws Exception {
+    void all_writes_of_a_log_entry_become_visible_atomically_across_regions() throws Exception {
         run((one, two, last) -> {
             long a = one.getLong(FAR);
             long b = two.getLong(8);
@@ -54,7 +54,7 @@ class ConcurrentReadsTest {
     }
 
     @Test
-    void a_number_in_two_words_is_never_torn() throws Exception {
+    void read_of_a_number_that_spans_two_words_is_never_torn() throws Exception {
         run((one, two, last) -> {
             long crossing = one.getLong(61);
             long expected = crossing & 0xffff;
@@ -68,7 +68,7 @@ class ConcurrentReadsTest {
     }
 
     @Test
-    void a_range_is_read_as_a_whole() throws Exception {
+    void byte_range_is_read_atomically() throws Exception {
         byte[] bytes = new byte[800];
         run((one, two, last) -> {
             ByteBuffer range = ByteBuffer.wrap(one.get(1000, bytes.clone())).order(ByteOrder.LITTLE_ENDIAN);

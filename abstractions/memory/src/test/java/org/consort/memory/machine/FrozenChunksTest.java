@@ -52,7 +52,7 @@ class FrozenChunksTest {
     }
 
     @Test
-    void what_was_changed_is_written_next_as_it_was() throws IOException {
+    void snapshot_emits_modified_chunks_first_and_with_their_original_content() throws IOException {
         FrozenChunks frozen = frozen(Long.MAX_VALUE, one, other);
         assertEquals(0, next(frozen));
         write(other, CHUNKS - 1, 1);
@@ -70,7 +70,7 @@ class FrozenChunksTest {
     }
 
     @Test
-    void what_was_written_is_not_copied() throws IOException {
+    void chunks_that_the_snapshot_has_already_emitted_are_not_copied_on_write() throws IOException {
         FrozenChunks frozen = frozen(0, one);
         while (next(frozen) != FrozenChunks.NO_MORE) {
             continue;
@@ -81,7 +81,7 @@ class FrozenChunksTest {
     }
 
     @Test
-    void a_snapshot_that_would_take_too_much_memory_is_given_up() throws IOException {
+    void snapshot_whose_copies_exceed_the_memory_limit_is_aborted() throws IOException {
         FrozenChunks frozen = frozen(3L * CHUNK, one);
         FrozenChunks patient =
                 FrozenChunks.of(List.of(one), new FrozenChunks.Room(() -> 0, new AtomicLong(), Long.MAX_VALUE));
@@ -101,7 +101,7 @@ class FrozenChunksTest {
     }
 
     @Test
-    void snapshots_share_what_they_may_take_and_give_it_back() throws IOException {
+    void snapshots_share_one_memory_limit_and_release_their_memory_when_closed() throws IOException {
         FrozenChunks first = frozen(3L * CHUNK, one);
         FrozenChunks second = frozen(3L * CHUNK, one);
         write(one, 0, 1);
@@ -117,7 +117,7 @@ class FrozenChunksTest {
     }
 
     @Test
-    void a_region_that_is_dropped_is_the_snapshots_alone() throws IOException {
+    void memory_of_a_dropped_region_is_charged_to_the_snapshot_until_it_is_emitted() throws IOException {
         long all = (long) CHUNKS * CHUNK;
         FrozenChunks frozen = FrozenChunks.of(List.of(one), new FrozenChunks.Room(one::allocatedBytes, held, all));
         one.close();
@@ -130,7 +130,7 @@ class FrozenChunksTest {
     }
 
     @Test
-    void a_thread_that_writes_out_sees_nothing_of_what_another_changes() throws Exception {
+    void snapshot_thread_never_sees_concurrent_writes_to_the_region() throws Exception {
         Random random = new Random(7);
         for (long round = 1; round <= ROUNDS; round++) {
             FrozenChunks frozen = frozen(Long.MAX_VALUE, one);

@@ -24,7 +24,7 @@ class HostileEntriesTest {
     private final long id = cluster.settled(cluster.at(0).create("r", SIZE));
 
     @Test
-    void one_wrong_byte_of_an_entry_refuses_all_of_it() {
+    void one_invalid_write_in_an_entry_rejects_the_whole_entry() {
         WrittenRange good = new WrittenRange(id, 8, new byte[] {1, 2, 3});
         byte[] before = bytes();
         refused(
@@ -43,7 +43,7 @@ class HostileEntriesTest {
     }
 
     @Test
-    void entries_cut_short_or_bent_change_nothing_or_what_they_say() {
+    void truncated_entries_change_nothing_and_corrupted_entries_stay_within_the_region() {
         ByteBuffer good = RequestCodec.write(
                 1,
                 List.of(new WrittenRange(id, 8, new byte[] {1, 2, 3}), new WrittenRange(id, 70_000, new byte[9])),

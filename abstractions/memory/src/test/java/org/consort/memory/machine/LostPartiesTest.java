@@ -31,7 +31,7 @@ class LostPartiesTest {
     private final Map<Memory, Session> sessions = new HashMap<>();
 
     @Test
-    void a_death_between_barriers_rejects_each_party_once_and_a_replacement_continues() {
+    void crash_between_barrier_rounds_rejects_each_party_once_and_a_replacement_can_take_over() {
         assertPassed(arrive(0, 1, 2));
         var early = arrive(0);
         cluster.crash(2);
@@ -48,7 +48,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void the_death_of_a_waiting_party_rejects_the_others_at_once() {
+    void crash_of_a_waiting_party_rejects_the_other_parties_immediately() {
         var waiting = arrive(0);
         arrive(2);
         cluster.crash(2);
@@ -57,7 +57,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void a_death_before_the_first_barrier_rejects_after_the_grace_period() {
+    void crash_before_the_first_barrier_round_rejects_the_parties_after_the_grace_period() {
         var early = arrive(0);
         cluster.crash(2);
         var late = arrive(1);
@@ -70,7 +70,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void the_death_of_a_replacement_before_it_arrives_is_reported_too() {
+    void crash_of_a_replacement_before_it_arrives_also_rejects_the_waiting_parties() {
         assertPassed(arrive(0, 1, 2));
         cluster.crash(2);
         assertRejectedAfterGrace(arrive(0, 1));
@@ -83,7 +83,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void a_member_that_is_no_party_leaves_unnoticed() {
+    void crash_of_a_member_that_is_not_a_party_does_not_affect_the_barrier() {
         var first = arrive(0, 1);
         cluster.crash(3);
         assertPassed(arrive(2));
@@ -96,7 +96,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void a_restart_under_the_same_name_in_one_view_change_is_a_loss() {
+    void party_that_restarts_under_the_same_name_within_one_view_change_counts_as_lost() {
         assertPassed(arrive(0, 1, 2));
         var waiting = arrive(0, 1);
         Cluster.Node restarted = cluster.newNode(new Member(9, new MemberId("m2", 9999), Map.of(), Map.of()));
@@ -108,7 +108,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void each_call_without_a_session_is_rejected() {
+    void after_a_party_is_lost_every_call_without_a_session_is_rejected() {
         assertPassed(arrive(0, 0, 2));
 
         cluster.crash(2);
@@ -120,7 +120,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void a_party_passes_if_a_replacement_arrives_before_its_withdrawal() {
+    void party_passes_if_a_replacement_arrives_before_the_party_is_withdrawn() {
         assertPassed(arrive(0, 1, 2));
         var waiting = arrive(0, 1);
         cluster.nodes.subList(0, 2).forEach(node -> node.holds = true);
@@ -131,7 +131,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void the_parties_are_known_after_a_bundle_update() {
+    void loss_of_a_party_is_still_detected_after_a_bundle_update() {
         var shared = new ConcurrentHashMap<String, Object>();
         cluster.nodes.get(0).model.attach(shared);
         assertPassed(arrive(0, 1, 2));
@@ -142,7 +142,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void a_forgotten_barrier_is_treated_like_a_new_one() {
+    void barrier_evicted_from_the_known_parties_cache_is_treated_as_new() {
         assertPassed(arrive(0, 1, 2));
         for (int i = 0; i < KnownParties.MAX_BARRIERS; i++) {
             cluster.at(0).awaitBarrier("other" + i, 1);
@@ -157,7 +157,7 @@ class LostPartiesTest {
 
     @ParameterizedTest
     @CsvSource({"b, 3", "other, 3", "smaller, 2"})
-    void the_rejection_of_one_session_hides_nothing_from_another(String barrier, int parties) {
+    void lost_party_is_reported_to_each_session_of_a_node_separately(String barrier, int parties) {
         cluster.crash(2);
         assertRejectedAfterGrace(arrive(0));
 
@@ -165,7 +165,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void a_replacement_at_one_barrier_hides_nothing_from_the_sessions_of_another() {
+    void replacement_at_one_barrier_does_not_hide_the_loss_from_sessions_at_another_barrier() {
         cluster.crash(2);
         assertRejectedAfterGrace(arrive(0, 1));
         assertPassed(arrive(0, 1, 2));
@@ -175,7 +175,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void the_parties_are_unknown_after_others_have_passed_without_this_node() {
+    void node_forgets_the_parties_of_a_barrier_that_was_passed_without_it() {
         assertPassed(arrive(0, 1, 2));
         assertPassed(arrive(1, 2, 3));
 
@@ -185,7 +185,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void a_replacement_that_has_passed_one_barrier_is_awaited_at_the_others() {
+    void after_a_replacement_has_passed_one_barrier_the_other_barriers_wait_for_it() {
         assertPassed(arrive("read", 0, 1, 2));
         assertPassed(arrive("write", 0, 1, 2));
         cluster.crash(2);
@@ -209,7 +209,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void a_party_whose_timeout_is_shorter_than_the_grace_period_is_rejected() {
+    void lost_party_is_reported_to_a_caller_that_retries_faster_than_the_grace_period() {
         cluster.crash(2);
         var first = arrive(0);
         cluster.tick(GRACE - 2);
@@ -222,7 +222,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void a_rejection_that_loses_against_a_cancellation_is_repeated() {
+    void rejection_is_reported_again_if_the_first_call_was_cancelled_concurrently() {
         assertPassed(arrive(0, 1, 2));
         var first = Outcome.of(cluster.at(0).awaitBarrier("b", 3));
         var second = arrive(0).get(0);

@@ -30,12 +30,12 @@ class ReleasesTest {
     private final Region there = Session.on(cluster.at(1)).region("r");
 
     @BeforeEach
-    void make_a_region() {
+    void create_region() {
         cluster.settled(cluster.at(0).create("r", 1 << 20));
     }
 
     @Test
-    void a_plain_write_is_the_sessions_alone_until_its_release() {
+    void plain_write_is_visible_only_to_its_session_until_it_is_released() {
         here.setLong(0, 1);
         here.setLong(72, 2);
         assertEquals(1, here.getLong(0));
@@ -47,14 +47,14 @@ class ReleasesTest {
     }
 
     @Test
-    void a_release_of_nothing_costs_no_entry() {
+    void release_without_writes_adds_no_log_entry() {
         long before = cluster.at(0).position().index();
         assertEquals(before, cluster.settled(session.release()));
         assertEquals(before, cluster.at(0).position().index());
     }
 
     @Test
-    void a_session_sees_its_write_on_the_way_and_then_what_the_log_has() {
+    void session_reads_its_own_write_while_in_flight_and_the_replicated_value_afterwards() {
         here.setLong(0, 1);
         CompletableFuture<Outcome<Long>> one = Outcome.of(session.release());
         assertEquals(1, here.getLong(0));
@@ -69,7 +69,7 @@ class ReleasesTest {
     }
 
     @Test
-    void a_write_that_was_applied_is_read_from_the_replica_before_its_reply_is_there() {
+    void applied_write_is_read_from_the_replica_even_before_its_future_completes() {
         Cluster.Node node = cluster.nodes.get(0);
         node.lags = true;
         here.setLong(0, 1);
@@ -86,7 +86,7 @@ class ReleasesTest {
     }
 
     @Test
-    void what_was_rejected_waits_for_another_try_but_for_what_was_written_since() {
+    void rejected_writes_are_kept_for_the_next_release_unless_overwritten_since() {
         Cluster.Node node = cluster.nodes.get(0);
         here.set(0, new byte[] {1, 1, 1, 1});
         node.rejects = true;
@@ -108,7 +108,7 @@ class ReleasesTest {
     }
 
     @Test
-    void what_nobody_knows_of_is_not_said_again() {
+    void writes_with_an_unknown_outcome_are_dropped_instead_of_being_sent_again() {
         here.setLong(0, 1);
         CompletableFuture<Outcome<Long>> unknown = Outcome.of(session.release());
         here.setLong(8, 2);
@@ -124,7 +124,7 @@ class ReleasesTest {
     }
 
     @Test
-    void a_release_of_nothing_and_a_barrier_fail_with_the_pending_release() {
+    void empty_release_and_barrier_fail_if_an_earlier_pending_release_fails() {
         cluster.settled(cluster.at(0).create("s", 8));
         session.region("s").setLong(0, 1);
         cluster.at(0).drop("s");
@@ -141,7 +141,7 @@ class ReleasesTest {
     }
 
     @Test
-    void a_release_does_not_fail_with_an_atomic_operation_that_had_no_writes() {
+    void failed_atomic_operation_that_carried_no_writes_does_not_fail_the_next_release() {
         cluster.at(0).drop("r");
         var added = Outcome.of(here.getAndAdd(NumberType.LONG, 0, 1L));
 
@@ -150,7 +150,7 @@ class ReleasesTest {
     }
 
     @Test
-    void what_was_refused_stays_until_it_is_discarded() {
+    void rejected_writes_stay_in_the_session_until_they_are_discarded() {
         cluster.settled(cluster.at(0).create("s", 8));
         session.region("s").setLong(0, 1);
         here.setLong(0, 1);
@@ -188,7 +188,7 @@ class ReleasesTest {
     }
 
     @Test
-    void a_write_set_has_a_bound() {
+    void size_of_the_unreleased_writes_of_a_session_is_limited() {
         here.set(0, new byte[1 << 20]);
         Session scattered = Session.on(cluster.at(0));
         Region region = scattered.region("r");
@@ -205,7 +205,7 @@ class ReleasesTest {
     }
 
     @Test
-    void while_the_bundle_is_replaced_writes_wait_in_the_session_and_reads_say_so() {
+    void session_reads_and_releases_are_not_executed_while_the_bundle_is_being_replaced() {
         UpdatableApi<Memory> api = new UpdatableApi<>(Memory.class, cluster.at(0));
         api.detach(cluster.nodes.get(0).model.detach());
         Session held = Session.on(api.get());
@@ -219,7 +219,7 @@ class ReleasesTest {
     }
 
     @Test
-    void a_session_goes_over_to_the_next_version_of_the_bundle_with_what_it_has_written() {
+    void session_keeps_its_unreleased_writes_across_a_bundle_update() {
         UpdatableApi<Memory> api = new UpdatableApi<>(Memory.class, cluster.at(0));
         Session held = Session.on(api.get());
         Region region = held.region("r");

@@ -32,7 +32,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void a_snapshot_is_a_table_of_chunks_and_who_writes_copies_one() {
+    void taking_a_snapshot_copies_no_chunks_and_later_writes_do_not_change_it() {
         fill();
         Cluster.Node node = cluster.nodes.get(0);
         byte[] before = node.save();
@@ -47,7 +47,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void a_joiner_and_its_sponsor_need_no_memory_beside_the_regions_own() throws IOException {
+    void state_transfer_makes_no_extra_copy_of_a_region_at_the_sponsor_or_the_joiner() throws IOException {
         fill();
         Cluster.Node sponsor = cluster.nodes.get(0);
         long memory = allocated();
@@ -78,7 +78,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void what_was_served_last_is_readable_until_the_next_comes_unless_both_would_take_too_much() {
+    void old_state_stays_readable_while_new_state_loads_unless_both_need_too_much_memory() {
         fill();
         MemoryStateMachine last = cluster.nodes.get(0).machine;
         long taken = last.state().regions().allocatedBytes();
@@ -98,7 +98,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void what_was_never_written_takes_no_memory() {
+    void chunks_that_were_never_written_use_no_memory() {
         cluster.settled(cluster.at(0).create("r", Cluster.LIMIT_BYTES));
         cluster.settled(region.setRelease(NumberType.BYTE, 70_000, (byte) 1));
         assertEquals(CHUNK, cluster.at(1).regions().get("r").allocatedBytes());

@@ -59,12 +59,12 @@ class WatchesTest {
     }
 
     @BeforeEach
-    void make_a_region() {
+    void create_region() {
         cluster.settled(cluster.at(0).create("r", 1 << 20));
     }
 
     @Test
-    void a_listener_hears_of_each_entry_once_in_order_and_of_its_range_alone() {
+    void listener_receives_each_change_in_its_range_once_and_in_order() {
         Registration watch = cluster.at(1).watch(RegionWatch.of("r", 10, 4), new RecordingListener());
         region.set(8, new byte[] {1, 2, 3});
         region.setByte(13, (byte) 9);
@@ -84,7 +84,7 @@ class WatchesTest {
     }
 
     @Test
-    void a_node_shows_nothing_of_the_log_before_its_first_join() {
+    void node_serves_no_reads_or_watch_events_before_its_first_join() {
         Cluster.Node joiner = cluster.prepare(0);
         Memory memory = (Memory) joiner.model.api();
         memory.watch(RegionWatch.of("r"), new RecordingListener());
@@ -100,13 +100,13 @@ class WatchesTest {
     }
 
     @Test
-    void a_watch_that_is_closed_before_its_first_callback_ends() {
+    void closing_a_watch_before_its_first_callback_does_not_hang() {
         cluster.at(1).watch(RegionWatch.of("r"), new RecordingListener()).close();
         assertTimeoutPreemptively(Duration.ofSeconds(20), cluster::settle);
     }
 
     @Test
-    void a_watch_reports_that_the_state_of_another_timeline_took_over_whatever_its_index() {
+    void watch_reports_a_gap_when_the_member_adopts_the_state_of_another_timeline() {
         Cluster.Node node = cluster.nodes.get(1);
         cluster.at(1).watch(RegionWatch.of("r"), new RecordingListener());
         cluster.settled(region.setRelease(1, new byte[] {1}));
@@ -140,7 +140,7 @@ class WatchesTest {
     }
 
     @Test
-    void of_many_watches_each_hears_of_its_own_range() {
+    void each_of_many_watches_receives_exactly_the_changes_in_its_own_range() {
         Random random = new Random(24);
         int bytes = 500;
         List<Noted> open = new ArrayList<>();
@@ -190,7 +190,7 @@ class WatchesTest {
     }
 
     @Test
-    void a_drop_is_told_and_the_watch_goes_on_with_the_next_region_of_the_name() {
+    void watch_reports_a_drop_and_continues_with_a_new_region_of_the_same_name() {
         cluster.at(0).watch(RegionWatch.of("r"), new RecordingListener());
         cluster.settled(cluster.at(1).drop("r"));
         cluster.settled(cluster.at(1).create("r", 8));
@@ -199,7 +199,7 @@ class WatchesTest {
     }
 
     @Test
-    void a_slow_listener_is_told_that_it_missed_something_and_goes_on() {
+    void slow_listener_is_notified_of_missed_events_and_then_receives_new_events() {
         Cluster.Node node = cluster.nodes.get(1);
         node.lags = true;
         cluster.at(1).watch(RegionWatch.of("r"), new RecordingListener());
@@ -218,7 +218,7 @@ class WatchesTest {
     }
 
     @Test
-    void a_listener_that_throws_hears_the_next() {
+    void listener_that_throws_still_receives_the_next_event() {
         cluster.at(0).watch(RegionWatch.of("r"), new RegionListener() {
             @Override
             public void changed(long index, List<MemoryEvent> changes) {
@@ -243,7 +243,7 @@ class WatchesTest {
     }
 
     @Test
-    void what_was_missed_between_two_incarnations_is_told_and_nothing_if_there_was_nothing() {
+    void watch_reports_a_gap_after_a_rejoin_only_if_it_has_missed_a_change() {
         RegionWatch watch = RegionWatch.of("r");
         Registration first = cluster.at(1).watch(watch, new RecordingListener());
         cluster.settled(region.setRelease(0, new byte[] {1}));

@@ -55,7 +55,7 @@ class ComponentsTest {
     }
 
     @Test
-    void the_second_version_writes_the_bytes_of_the_first_version() throws IOException {
+    void new_version_restricted_to_common_components_writes_the_same_bytes_as_the_old() throws IOException {
         First.Part first =
                 new First.Part(1, List.of(new First.Part(2, List.of(), Map.of("a", new First.Cash(3)))), Map.of());
 
@@ -64,14 +64,14 @@ class ComponentsTest {
 
     @Test
     @SuppressWarnings("NullAway") // A missing text is null.
-    void the_second_version_reads_new_components_as_empty() throws IOException {
+    void new_version_restricted_to_common_components_reads_new_components_as_empty() throws IOException {
         ByteBuffer written = bytes(nested(new Second.Cash(3, "new"), "new"), Components.ALL);
 
         assertEquals(nested(new Second.Cash(3, null), null), encoding.read(written, Second.Part.class, common));
     }
 
     @Test
-    void the_second_version_refuses_a_new_subtype() throws IOException {
+    void new_version_restricted_to_common_components_rejects_a_new_subtype() throws IOException {
         ByteBuffer written = bytes(nested(new Second.Card(3), "new"), Components.ALL);
 
         assertThrows(IllegalArgumentException.class, () -> encoding.read(written, Second.Part.class, common));

@@ -85,7 +85,7 @@ class PlainEncodingTest {
     }
 
     @Test
-    void values_come_back_as_they_were() throws IOException {
+    void values_of_all_supported_types_survive_a_round_trip() throws IOException {
         encoding.check(All.class);
         ByteBuffer in = ByteBuffer.wrap(bytes(ALL, All.class));
         assertEquals(ALL, encoding.read(in, All.class));
@@ -93,7 +93,7 @@ class PlainEncodingTest {
     }
 
     @Test
-    void arrays_and_null_come_back_as_they_were() throws IOException {
+    void arrays_and_null_survive_a_round_trip() throws IOException {
         assertArrayEquals(new byte[] {1, 2}, (byte[]) encoding.read(
                 ByteBuffer.wrap(bytes(new byte[] {1, 2}, byte[].class)), byte[].class));
         assertArrayEquals(new String[] {"a", null}, (String[]) encoding.read(
@@ -109,7 +109,7 @@ class PlainEncodingTest {
     record OfTexts(Nested<String> texts) {}
 
     @Test
-    void a_type_variable_may_be_part_of_another_type() throws IOException {
+    void type_variables_nested_in_other_generic_types_are_resolved() throws IOException {
         encoding.check(OfTexts.class);
         OfTexts given = new OfTexts(new Nested<>(new Pair<>(List.of("a"), new String[] {"b"}), List.of("c")));
         OfTexts back = (OfTexts) encoding.read(ByteBuffer.wrap(bytes(given, OfTexts.class)), OfTexts.class);
@@ -136,7 +136,7 @@ class PlainEncodingTest {
     record Half(Pair<String, String> good, Pair<String, Object> bad) {}
 
     @Test
-    void what_can_not_be_encoded_is_named() {
+    void unsupported_types_are_rejected_and_named_in_the_error() {
         IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> encoding.check(Open.class));
         assertTrue(e.getMessage().contains("java.lang.Object"), e.getMessage());
         assertThrows(IllegalArgumentException.class, () -> encoding.check(Half.class));
@@ -145,7 +145,7 @@ class PlainEncodingTest {
     }
 
     @Test
-    void bytes_that_make_no_sense_are_refused_without_much_memory() throws IOException {
+    void corrupt_bytes_either_decode_or_fail_with_an_illegal_argument_exception() throws IOException {
         byte[] good = bytes(ALL, All.class);
         SeededRandom random = new SeededRandom(3);
         for (int i = 0; i < 2_000; i++) {
@@ -162,7 +162,7 @@ class PlainEncodingTest {
     }
 
     @Test
-    void what_has_itself_within_is_refused() {
+    void value_with_a_reference_cycle_is_rejected() {
         List<Tree> branches = new java.util.ArrayList<>();
         Tree tree = new Tree("endless", branches);
         branches.add(tree);

@@ -105,7 +105,7 @@ class SealedInterfacesTest {
     }
 
     @Test
-    void the_fixed_encoding_refuses_an_interface_with_other_subtypes() {
+    void fixed_encoding_rejects_data_written_for_an_interface_with_different_subtypes() {
         assertRefused("another type", () -> convert(FIXED, new V1.Card("42"), V1.Payment.class, V2.Method.class));
         assertNotEquals(
                 PlainEncoding.fingerprint(List.of(V1.Payment.class)),
@@ -134,13 +134,13 @@ class SealedInterfacesTest {
     }
 
     @Test
-    void a_recursive_record_has_only_one_shape() {
+    void shape_of_a_recursive_record_is_created_once_and_reused() {
         Shapes shapes = new Shapes(true, Optional.empty());
         assertSame(shapes.of(Sum.class), shapes.of(Sum.class));
     }
 
     @Test
-    void json_has_one_field_with_the_name_of_the_subtype() {
+    void sealed_type_maps_to_a_json_object_with_one_field_named_after_the_subtype() {
         assertEquals(
                 Map.of("Literal", Map.of("value", BigDecimal.ONE)), JsonMapping.toJson(new Literal(1), Term.class));
         for (Object json :

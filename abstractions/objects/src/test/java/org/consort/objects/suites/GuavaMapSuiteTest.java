@@ -22,7 +22,7 @@ class GuavaMapSuiteTest {
     final ConsortExtension consort = ConsortExtension.withMembers(1);
 
     @Test
-    void the_map_is_a_concurrent_map() {
+    void distributed_map_passes_the_concurrent_map_contract_tests() {
         TestSuite suite = ConcurrentMapTestSuiteBuilder.using(new TestStringMapGenerator() {
                     @Override
                     protected Map<String, String> create(Map.Entry<String, String>[] entries) {

@@ -23,7 +23,7 @@ class BadInputTest {
     }
 
     @Test
-    void a_name_that_is_none_and_a_listener_that_is_not_there_are_said_at_once() {
+    void invalid_service_name_and_null_listener_are_rejected_immediately() {
         assertThrows(IllegalArgumentException.class, () -> services.proxy(NotesService.class, "no name"));
         assertThrows(NullPointerException.class, () -> services.watch(null));
     }

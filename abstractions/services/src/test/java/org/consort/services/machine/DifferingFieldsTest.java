@@ -46,7 +46,7 @@ class DifferingFieldsTest extends InventoryFixture {
     }
 
     @Test
-    void a_new_configuration_after_a_planned_stop_is_no_condition() {
+    void new_configuration_after_a_graceful_stop_raises_no_condition() {
         Registration old = start(0, new Warehouse(100));
         cluster.settled(proxy(0).reserveSilently(10));
         old.close();
@@ -59,7 +59,7 @@ class DifferingFieldsTest extends InventoryFixture {
     }
 
     @Test
-    void the_state_of_an_object_that_is_registered_again_is_no_difference() {
+    void fields_changed_by_calls_raise_no_condition_when_the_object_is_registered_again() {
         Warehouse used = new Warehouse(100);
         start(0, new Warehouse(100));
         Registration first = start(1, used);
@@ -74,7 +74,7 @@ class DifferingFieldsTest extends InventoryFixture {
 
     /** A container leaves the group and joins it again when a local setting changes. Its OSGi services stay. */
     @Test
-    void the_state_of_an_object_whose_node_has_joined_the_group_again_is_no_difference() {
+    void fields_changed_by_calls_raise_no_condition_when_the_node_rejoins() {
         Warehouse used = startAll().get(2);
         reserve(1, 10);
         cluster.leave(2);

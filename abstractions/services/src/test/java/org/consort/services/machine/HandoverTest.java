@@ -64,7 +64,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void another_release_does_not_replay_a_call_without_a_result() {
+    void different_release_does_not_replay_a_void_call_after_a_crash() {
         startAll();
         reserveSilently(10);
         cluster.restart();
@@ -85,7 +85,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void a_planned_stop_whose_checkpoint_fails_does_not_lead_to_a_replay_by_the_next_release() {
+    void next_release_does_not_replay_calls_if_the_checkpoint_of_a_graceful_stop_failed() {
         Warehouse first = new Warehouse(100);
         start(0, first);
         reserveSilently(10);
@@ -129,7 +129,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void the_rule_changes_at_one_point_of_a_rollout_even_if_the_old_nodes_are_killed() {
+    void rolling_upgrade_switches_releases_at_a_single_point_even_if_old_nodes_are_killed() {
         startAll();
         for (int step = 0; step < 3; step++) {
             cluster.crash(0);
@@ -212,7 +212,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void an_unfinished_rollout_is_a_condition_after_ten_minutes() {
+    void unfinished_rollout_raises_a_condition_after_ten_minutes() {
         startWithOneStandby();
         cluster.tick(1190);
         assertHealthy();
@@ -224,7 +224,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void a_parameter_that_differs_at_every_node_is_a_condition_at_once() {
+    void constructor_parameter_that_differs_at_every_node_raises_a_condition_immediately() {
         for (int at = 0; at < 3; at++) {
             start(at, new Warehouse(at));
         }
@@ -304,7 +304,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void an_update_of_the_model_at_a_standby_replica_causes_no_handover() {
+    void model_update_at_a_standby_replica_causes_no_handover() {
         Warehouse first = new Warehouse(100);
         start(0, first);
         start(1, stricter);
@@ -318,7 +318,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void an_object_that_is_closed_right_after_its_first_answer_saves_that_call() {
+    void object_closed_right_after_its_first_reply_includes_that_call_in_its_checkpoint() {
         Registration first = start(0, new Warehouse(100));
         CompletableFuture<Void> call = proxy(1).reserveSilently(10);
         first.close();
@@ -336,7 +336,7 @@ class HandoverTest extends InventoryFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_leaving_replica_saves_every_call_that_it_confirms_while_the_other_replica_closes(boolean mayLeaveAlready) {
+    void leaving_replica_checkpoints_every_call_it_confirms_while_the_other_replica_closes(boolean mayLeaveAlready) {
         start(0, new Warehouse(100));
         Registration other = start(1, new Warehouse(100));
         start(2, stricter);
@@ -355,7 +355,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void the_releases_of_a_custom_active_algorithm_are_kept_apart_too() {
+    void custom_active_algorithm_also_lets_only_one_release_execute_calls() {
         algorithm = "custom";
         ReplicationAlgorithm custom = new ReplicationAlgorithm() {
             @Override
@@ -384,7 +384,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void an_update_of_the_model_waits_from_the_close_of_an_object_until_its_checkpoint_is_written() {
+    void model_update_waits_for_the_checkpoint_of_an_object_that_was_just_closed() {
         Registration first = start(0, new Warehouse(100));
         reserveSilently(10);
 
@@ -420,7 +420,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void an_object_does_not_inherit_the_role_of_another_release_across_an_update_of_the_model() {
+    void object_does_not_inherit_the_serving_role_of_another_release_after_a_model_update() {
         start(0, new Warehouse(100));
         start(1, new Warehouse(100));
         Cluster.Node old = cluster.nodes.get(2);

@@ -124,7 +124,7 @@ class InterfaceEvolutionTest {
     }
 
     @Test
-    void a_new_constant_is_refused_until_all_replicas_have_it() {
+    void new_enum_constant_is_rejected_until_all_replicas_have_it() {
         start(1, Shop.class, new SecondRelease());
         Order express = new Order("tea", Speed.EXPRESS, Optional.empty());
 
@@ -155,14 +155,14 @@ class InterfaceEvolutionTest {
     }
 
     @Test
-    void an_overloaded_method_is_never_taken_for_another_overload() {
+    void call_to_an_unknown_overload_is_rejected_instead_of_matched_to_another_overload() {
         assertInstanceOf(
                 NotExecutedException.class,
                 cluster.failure(proxy(Overloaded.class).place(WITH_NOTE)));
     }
 
     @Test
-    void a_result_that_the_caller_can_not_decode_is_not_reported_as_a_refusal() {
+    void result_that_the_caller_cannot_decode_is_reported_as_an_unknown_outcome() {
         first.close();
         start(1, Shop.class, new SecondRelease() {
             @Override
@@ -203,7 +203,7 @@ class InterfaceEvolutionTest {
     }
 
     @Test
-    void a_new_component_is_empty_although_an_overload_has_a_component_of_that_name(@TempDir Path folder)
+    void new_record_component_stays_empty_even_if_another_overload_has_one_of_that_name(@TempDir Path folder)
             throws Exception {
         List<String> received = new ArrayList<>();
         Class<?> next = release(folder.resolve("2"), "String item, String note");

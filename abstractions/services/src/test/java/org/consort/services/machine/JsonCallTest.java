@@ -145,7 +145,7 @@ class JsonCallTest {
     }
 
     @Test
-    void an_error_names_the_value_that_does_not_fit() {
+    void invalid_call_fails_with_an_error_that_names_the_offending_value() {
         replicateShop();
         Class<IllegalArgumentException> invalid = IllegalArgumentException.class;
         assertFails(
@@ -197,7 +197,7 @@ class JsonCallTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void a_call_is_executed_once_however_often_and_wherever_it_is_repeated(String algorithm) {
+    void call_repeated_with_the_same_id_at_any_member_is_executed_only_once(String algorithm) {
         replicateNotes(algorithm);
         List<CompletableFuture<Object>> together = IntStream.of(0, 2, 1, 2)
                 .mapToObj(at -> start(at, "first", "add", "x"))
@@ -226,7 +226,7 @@ class JsonCallTest {
     }
 
     @Test
-    void a_stateless_service_keeps_its_ids_when_its_only_object_is_replaced() {
+    void stateless_service_still_deduplicates_call_ids_after_its_only_object_is_replaced() {
         PlainNotesService before = new PlainNotesService();
         Registration first = cluster.at(0)
                 .replicate(NotesService.class, "s", before)
@@ -244,7 +244,7 @@ class JsonCallTest {
     }
 
     @Test
-    void a_result_outlives_the_members_that_have_seen_the_call() {
+    void repeated_call_gets_its_stored_result_after_all_original_members_were_replaced() {
         replicateNotes("hot-standby");
         assertEquals(number("1"), cluster.settled(start(0, "old", "add", "x")));
         for (int i = 0; i < 3; i++) {
@@ -255,7 +255,7 @@ class JsonCallTest {
     }
 
     @Test
-    void a_repeated_call_ends_if_its_result_is_no_longer_kept() {
+    void repeated_call_has_an_unknown_outcome_if_its_stored_result_was_evicted() {
         replicateNotes("active");
         cluster.settled(start(0, "large", "add", "x".repeat(1_000_000)));
         IntStream.range(0, 18).forEach(i -> cluster.settled(start(0, "all" + i, "all")));
@@ -266,14 +266,14 @@ class JsonCallTest {
     }
 
     @Test
-    void a_call_that_was_not_executed_does_not_use_up_its_id() {
+    void id_of_a_call_that_was_not_executed_can_be_used_again() {
         assertFails(NotExecutedException.class, "has ever had", () -> cluster.settled(start(2, "early", "add", "x")));
         replicateNotes("active");
         assertEquals(number("1"), cluster.settled(start(2, "early", "add", "x")));
     }
 
     @Test
-    void an_endpoint_is_removed_with_its_object_or_its_member() {
+    void endpoint_is_removed_when_its_object_is_unregistered_or_its_member_crashes() {
         Registration first = cluster.at(1)
                 .replicate(Shop.class, "endpoint.1", new PlainShop())
                 .stateless()

@@ -34,7 +34,7 @@ class NestedCallsTest {
     }
 
     @Test
-    void a_cycle_over_two_members_is_refused() {
+    void cyclic_service_calls_across_two_members_are_rejected() {
         Step b = cluster.at(0).proxy(Step.class, "b");
         Step a = cluster.at(1).proxy(Step.class, "a");
         replicate(cluster, 0, "a", nested -> nested ? settled(cluster, b.run(true)) : DONE);
@@ -56,7 +56,7 @@ class NestedCallsTest {
     }
 
     @Test
-    void a_call_of_the_own_service_from_another_thread_is_reported_and_times_out() {
+    void service_that_calls_itself_from_another_thread_is_reported_and_times_out() {
         Step a = cluster.at(0).proxy(Step.class, "a");
         replicate(cluster, 0, "a", nested -> {
             if (nested) {
@@ -78,7 +78,7 @@ class NestedCallsTest {
     }
 
     @Test
-    void an_active_service_can_call_no_service_of_any_group() {
+    void actively_replicated_service_cannot_call_other_services_in_any_group() {
         for (Cluster in : List.of(cluster, new Cluster(1))) {
             Step inner = replicate(in, 0, "inner", nested -> DONE);
             try (var unused = cluster.at(0)

@@ -77,7 +77,7 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void calls_do_not_wait_for_an_object_that_will_never_serve() {
+    void calls_fail_instead_of_waiting_for_an_object_that_will_never_serve() {
         Cluster cluster = new Cluster(1);
         NotesService proxy = cluster.at(0).proxy(NotesService.class, "ledger");
         Registration registration = cluster.at(0)
@@ -104,7 +104,7 @@ class ObjectLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void an_object_that_comes_late_fetches_the_state_through_the_log(String algorithm) {
+    void object_registered_late_receives_the_state_through_the_log(String algorithm) {
         Cluster cluster = new Cluster(3);
         PlainNotesService.Growing first = new PlainNotesService.Growing();
         replicate(cluster, 0, first, algorithm);
@@ -122,7 +122,7 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void a_large_state_is_fetched_in_parts_while_calls_go_on() {
+    void large_state_is_transferred_in_chunks_while_calls_continue() {
         Cluster cluster = new Cluster(2);
         PlainNotesService.Growing first = new PlainNotesService.Growing();
         replicate(cluster, 0, first, "active");
@@ -164,7 +164,7 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void a_listener_gets_the_last_of_many_changes() {
+    void busy_listener_skips_intermediate_changes_but_receives_the_last_change() {
         Cluster cluster = new Cluster(1);
         List<Integer> heard = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
@@ -184,7 +184,7 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void a_listener_that_fails_keeps_the_others_from_nothing() {
+    void exception_in_one_listener_does_not_affect_other_listeners() {
         Cluster cluster = new Cluster(1);
         List<Integer> heard = new ArrayList<>();
         cluster.at(0).watch(list -> {
@@ -229,7 +229,7 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void a_listener_hears_of_services_when_they_can_be_called() {
+    void listener_at_a_joiner_is_notified_of_services_only_once_they_can_be_called() {
         Cluster cluster = new Cluster(1);
         replicate(cluster, 0, new PlainNotesService(), "active");
         List<Set<String>> heard = new ArrayList<>();
@@ -245,7 +245,7 @@ class ObjectLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void who_gives_the_state_may_go_meanwhile(String algorithm) {
+    void state_transfer_to_a_new_object_survives_the_crash_of_the_providing_replica(String algorithm) {
         Cluster cluster = new Cluster(3);
         replicate(cluster, 0, new PlainNotesService.Growing(), algorithm);
         PlainNotesService.Growing second = new PlainNotesService.Growing();
@@ -265,7 +265,7 @@ class ObjectLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void an_object_that_comes_back_has_what_was_done_meanwhile(String algorithm) {
+    void object_registered_again_at_a_member_has_the_effects_of_the_calls_made_meanwhile(String algorithm) {
         Cluster cluster = new Cluster(2);
         PlainNotesService.Growing first = new PlainNotesService.Growing();
         PlainNotesService.Growing second = new PlainNotesService.Growing();
@@ -336,7 +336,7 @@ class ObjectLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void an_object_gets_other_properties_while_it_serves(String algorithm) {
+    void properties_of_a_serving_object_can_be_updated_without_reloading_its_state(String algorithm) {
         Cluster cluster = new Cluster(2);
         PlainNotesService notes = new PlainNotesService();
         Registration first = replicate(cluster, 0, notes, algorithm);
@@ -361,7 +361,7 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void the_state_outlives_all_objects() {
+    void service_state_is_kept_after_all_objects_are_unregistered() {
         Cluster cluster = new Cluster(2);
         Registration one = replicate(cluster, 0, new PlainNotesService(), "active");
         Registration two = replicate(cluster, 1, new PlainNotesService(), "active");
@@ -377,7 +377,7 @@ class ObjectLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void a_joiner_has_the_state_with_the_calls_that_were_not_executed_yet(String algorithm) {
+    void joiner_receives_the_state_and_the_calls_that_were_ordered_but_not_yet_executed(String algorithm) {
         Cluster cluster = new Cluster(2);
         PlainNotesService.Growing first = new PlainNotesService.Growing();
         replicate(cluster, 0, first, algorithm);
@@ -398,7 +398,7 @@ class ObjectLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void a_service_goes_on_behind_a_replaced_bundle(String algorithm) {
+    void service_keeps_working_after_the_services_bundle_is_replaced(String algorithm) {
         Cluster cluster = new Cluster(2);
         PlainNotesService.Growing first = new PlainNotesService.Growing();
         PlainNotesService.Growing second = new PlainNotesService.Growing();
@@ -420,7 +420,7 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void a_slow_object_is_given_up_and_gets_the_state_anew() {
+    void object_that_falls_too_far_behind_is_retired_and_then_reloads_the_state() {
         Cluster cluster = new Cluster(2);
         PlainNotesService.Growing fast = new PlainNotesService.Growing();
         PlainNotesService.Growing slow = new PlainNotesService.Growing();
@@ -445,7 +445,7 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void an_object_that_can_not_take_the_state_says_so_and_does_no_harm() {
+    void object_that_fails_to_load_the_state_is_reported_and_does_not_affect_other_replicas() {
         Cluster cluster = new Cluster(2);
         replicate(cluster, 0, new PlainNotesService(), "active");
         add(cluster, 0, "a");
@@ -466,7 +466,7 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void an_object_that_is_registered_otherwise_is_refused() {
+    void object_registered_with_a_different_algorithm_is_rejected() {
         Cluster cluster = new Cluster(2);
         replicate(cluster, 0, new PlainNotesService(), "active");
         replicate(cluster, 1, new PlainNotesService(), "hot-standby");
@@ -478,7 +478,7 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void wrong_registrations_are_refused_at_once() {
+    void invalid_registrations_are_rejected_immediately() {
         Cluster cluster = new Cluster(1);
         NotesService bare = (NotesService) java.lang.reflect.Proxy.newProxyInstance(
                 NotesService.class.getClassLoader(),
@@ -517,7 +517,7 @@ class ObjectLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void a_stateless_object_needs_no_state(String algorithm) {
+    void stateless_object_serves_without_saving_or_loading_state(String algorithm) {
         Cluster cluster = new Cluster(2);
         List<Integer> executed = new ArrayList<>();
         for (int i = 0; i < 2; i++) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class OwnAlgorithmTest {
 
     @Test
-    void an_algorithm_of_ones_own_replicates_a_service() {
+    void custom_algorithm_can_replicate_a_service() {
         Cluster cluster = new Cluster(3);
         List<PlainNotesService> objects = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

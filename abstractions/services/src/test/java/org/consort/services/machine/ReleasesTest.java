@@ -28,7 +28,7 @@ class ReleasesTest extends InventoryFixture {
     private final Warehouse stricter = new Warehouse(5);
 
     @Test
-    void a_rolling_update_executes_no_call_again() {
+    void rolling_update_does_not_re_execute_any_call() {
         startAll();
         reserve(10, 10);
 
@@ -70,7 +70,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void the_checkpoint_of_the_fastest_object_counts_when_all_are_withdrawn_at_once() {
+    void most_recent_checkpoint_wins_when_all_objects_are_withdrawn_at_once() {
         List<Registration> registrations = List.of(start(0, new Warehouse(100)), start(1, new Warehouse(100)));
         reserve(1, 10);
         CompletableFuture<Boolean> last = proxy(0).reserve(10);
@@ -89,7 +89,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void calls_pause_while_the_last_replica_leaves() {
+    void calls_are_rejected_as_busy_while_the_last_replica_leaves() {
         start(0, new Warehouse(100));
         reserve(10, 10);
 
@@ -127,7 +127,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void the_next_release_starts_after_the_voters_were_stopped_in_turn_under_load() {
+    void next_release_starts_after_the_voters_were_stopped_one_by_one_under_load() {
         orderAfterTheMajorityHasLeft();
 
         cluster.restart();
@@ -139,7 +139,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void a_replica_votes_again_when_its_view_has_a_majority_of_the_voters() {
+    void replica_resumes_confirming_calls_when_its_view_has_a_majority_of_the_voters_again() {
         CompletableFuture<Boolean> order = orderAfterTheMajorityHasLeft();
         cluster.tick(3);
         assertFalse(order.isDone());
@@ -151,7 +151,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void calls_pause_until_both_leaving_voters_are_gone_even_if_the_second_one_leaves_first() {
+    void calls_are_rejected_until_both_leaving_voters_are_gone_even_if_the_second_leaves_first() {
         cluster.voters =
                 cluster.nodes.stream().map(node -> VoterId.of(node.member)).toList();
         startAll();
@@ -197,7 +197,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void a_replay_with_the_same_results_needs_no_operator() {
+    void replay_that_reproduces_the_recorded_results_needs_no_operator_action() {
         crashAfterOneOrder();
 
         start(0, new Warehouse(100));
@@ -207,7 +207,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void a_replay_with_other_results_is_a_condition_until_the_old_release_has_run() {
+    void replay_with_different_results_raises_a_condition_until_the_old_release_has_run() {
         release = Optional.of("unchanged");
         crashAfterOneOrder();
 
@@ -263,7 +263,7 @@ class ReleasesTest extends InventoryFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void a_release_that_can_not_load_the_state_is_not_ready_and_keeps_its_copy(String with) {
+    void node_whose_release_cannot_load_the_state_is_unready_but_keeps_its_copy_of_the_state(String with) {
         algorithm = with;
         start(0, new Warehouse(100));
         stricter.canLoad = false;
@@ -298,7 +298,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void a_rollback_gets_the_format_of_a_serving_replica() {
+    void after_a_rollback_the_object_loads_a_fresh_checkpoint_from_a_serving_replica() {
         release = Optional.of("unchanged");
         start(0, new Warehouse(100));
         Registration newFormat = start(1, new Warehouse(100) {

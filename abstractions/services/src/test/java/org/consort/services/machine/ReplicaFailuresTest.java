@@ -23,7 +23,7 @@ class ReplicaFailuresTest extends InventoryFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void an_error_fails_the_replica_until_it_has_the_state_of_the_others(int victim) {
+    void replica_that_throws_an_error_is_failed_until_it_has_reloaded_the_state(int victim) {
         List<Warehouse> objects = startAll();
         objects.get(victim).fatalQuantity = 7;
 
@@ -38,7 +38,7 @@ class ReplicaFailuresTest extends InventoryFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void a_call_that_fails_every_object_has_no_effect_and_the_service_recovers(String with) {
+    void call_that_throws_an_error_at_every_replica_has_no_effect_and_the_service_recovers(String with) {
         algorithm = with;
         startAll().forEach(object -> object.fatalQuantity = 7);
         reserve(1, 10);
@@ -53,7 +53,7 @@ class ReplicaFailuresTest extends InventoryFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void a_replica_that_differs_is_ejected_and_its_caller_gets_the_result_of_the_majority(int victim) {
+    void diverged_replica_is_ejected_and_its_caller_gets_the_result_of_the_majority(int victim) {
         List<Warehouse> objects = startAll();
         reserve(1, 10);
         objects.get(victim).reserved = 99;
@@ -68,7 +68,7 @@ class ReplicaFailuresTest extends InventoryFixture {
     }
 
     @Test
-    void the_longest_serving_of_two_replicas_decides() {
+    void if_two_replicas_disagree_the_result_of_the_longest_serving_replica_wins() {
         release = Optional.of("unchanged");
         start(0, new Warehouse(100));
         start(1, new Warehouse(5));
@@ -79,7 +79,7 @@ class ReplicaFailuresTest extends InventoryFixture {
     }
 
     @Test
-    void the_checkpoint_of_a_replica_that_differs_never_reaches_the_log() {
+    void checkpoint_of_a_diverged_replica_never_reaches_the_log() {
         List<Warehouse> objects = startAll();
         reserve(1, 10);
         objects.get(0).reserved = 99;
@@ -98,7 +98,7 @@ class ReplicaFailuresTest extends InventoryFixture {
     }
 
     @Test
-    void the_pause_before_a_failed_object_starts_again_grows() {
+    void backoff_between_restarts_of_a_failing_object_grows() {
         start(0, new Warehouse(100));
         Warehouse broken = new Warehouse(100);
         broken.canLoad = false;
@@ -110,7 +110,7 @@ class ReplicaFailuresTest extends InventoryFixture {
     }
 
     @Test
-    void a_call_that_does_not_end_is_a_condition() {
+    void hanging_call_raises_a_condition_until_it_returns() {
         Cluster.Node node = cluster.nodes.get(0);
         List<List<Kind>> seen = new ArrayList<>();
         start(0, new Warehouse(100) {
@@ -175,7 +175,7 @@ class ReplicaFailuresTest extends InventoryFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void an_exception_without_a_usable_message_is_an_ordinary_result(String with) {
+    void exception_whose_get_message_throws_is_still_reported_to_the_caller(String with) {
         algorithm = with;
         start(0, new Warehouse(100) {
             @Override
@@ -196,7 +196,7 @@ class ReplicaFailuresTest extends InventoryFixture {
     }
 
     @Test
-    void the_pause_stays_short_while_no_replica_serves() {
+    void restart_backoff_stays_short_while_no_replica_serves() {
         Warehouse only = new Warehouse(100);
         only.fatalQuantity = 7;
         start(0, only);
@@ -211,7 +211,7 @@ class ReplicaFailuresTest extends InventoryFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void callers_get_an_outcome_when_the_last_object_is_withdrawn_permanently(String with) {
+    void pending_calls_have_an_unknown_outcome_when_the_last_object_is_withdrawn_for_good(String with) {
         algorithm = with;
         Registration only = start(0, new Warehouse(100));
         CompletableFuture<Boolean> order = proxy(1).reserve(1);
@@ -239,7 +239,7 @@ class ReplicaFailuresTest extends InventoryFixture {
     }
 
     @Test
-    void a_failed_object_does_not_create_a_removed_service_with_its_damaged_state() {
+    void failed_object_does_not_recreate_a_removed_service_from_its_damaged_state() {
         Warehouse only = new Warehouse(100);
         only.fatalQuantity = 7;
         start(0, only);

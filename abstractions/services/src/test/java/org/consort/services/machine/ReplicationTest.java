@@ -47,7 +47,7 @@ class ReplicationTest {
     /** One member has created the service, and another one has got the state from it. No snapshot was taken since. */
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void the_state_is_there_after_all_members_have_restarted_with_their_logs(String algorithm) {
+    void service_state_is_recovered_from_the_logs_after_all_members_restart(String algorithm) {
         for (int returns = 0; returns < 2; returns++) {
             objects.clear();
             Cluster cluster = cluster(algorithm, 3, 2);
@@ -104,7 +104,7 @@ class ReplicationTest {
     }
 
     @Test
-    void a_call_that_is_too_old_for_other_replicas_fails_when_its_object_is_withdrawn() {
+    void withdrawing_the_local_object_makes_a_call_unknown_if_other_replicas_no_longer_keep_its_result() {
         Cluster cluster = new Cluster(2);
         List<Registration> registrations = registerAtAll(cluster, "active");
         CompletableFuture<Integer> oldest = add(cluster, 0, "oldest");
@@ -137,7 +137,7 @@ class ReplicationTest {
     }
 
     @Test
-    void an_object_without_changes_to_tell_tells_its_whole_state() {
+    void non_incremental_primary_sends_its_whole_state_to_the_standby() {
         Cluster cluster = new Cluster(2);
         PlainNotesService one = new PlainNotesService();
         PlainNotesService two = new PlainNotesService();
@@ -153,7 +153,7 @@ class ReplicationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void the_next_one_goes_on_when_the_first_is_gone(String algorithm) {
+    void second_replica_takes_over_pending_calls_when_the_first_replica_crashes(String algorithm) {
         Cluster cluster = cluster(algorithm, 3, 2);
         cluster.settled(add(cluster, 2, "a"));
         CompletableFuture<Integer> open = add(cluster, 2, "b");
@@ -165,7 +165,7 @@ class ReplicationTest {
     }
 
     @Test
-    void an_outcome_of_a_primary_that_is_gone_counts_for_nothing() {
+    void result_from_a_crashed_primary_is_ignored_if_it_is_ordered_after_the_view_change() {
         Cluster cluster = cluster("hot-standby", 3, 2);
         objects.get(0).mark = " of the first";
         CompletableFuture<Integer> open = add(cluster, 2, "a");
@@ -181,7 +181,7 @@ class ReplicationTest {
     }
 
     @Test
-    void an_object_that_is_ahead_of_the_log_gets_the_state_of_the_log_when_another_becomes_primary() {
+    void former_primary_that_is_ahead_of_the_log_is_reset_to_the_replicated_state() {
         Cluster cluster = cluster("hot-standby", 2, 0);
         PlainNotesService.Growing first = new PlainNotesService.Growing();
         var registration =
@@ -209,7 +209,7 @@ class ReplicationTest {
     }
 
     @Test
-    void an_outcome_of_an_earlier_term_counts_for_nothing_though_its_primary_is_the_primary_again() {
+    void result_from_an_earlier_term_is_ignored_even_if_its_sender_is_the_primary_again() {
         Cluster cluster = cluster("hot-standby", 3, 2);
         PlainNotesService first = objects.get(0);
         CompletableFuture<Integer> open = add(cluster, 2, "a");
@@ -238,7 +238,7 @@ class ReplicationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void what_a_service_throws_reaches_the_caller(String algorithm) {
+    void exception_thrown_by_a_service_reaches_the_caller(String algorithm) {
         Cluster cluster = cluster(algorithm, 2, 1);
         NotesService proxy = cluster.at(1).proxy(NotesService.class, "ledger");
         CompletableFuture<Void> declared = fail(proxy, "declared");
@@ -262,7 +262,7 @@ class ReplicationTest {
 
     /** The other side of the partition may have executed the call, so a retry could execute it twice. */
     @Test
-    void a_call_that_is_refused_after_the_group_has_split_has_an_unknown_outcome() {
+    void call_rejected_after_a_timeline_change_has_an_unknown_outcome() {
         Cluster cluster = cluster("active", 2, 1);
         CompletableFuture<Integer> onItsWay = add(cluster, 1, "x");
         cluster.changeTimeline();
@@ -273,7 +273,7 @@ class ReplicationTest {
     }
 
     @Test
-    void a_removal_that_is_refused_after_the_group_has_split_has_an_unknown_outcome() {
+    void service_removal_rejected_after_a_timeline_change_has_an_unknown_outcome() {
         Cluster cluster = cluster("active", 2, 1);
         String name = cluster.at(1).list().keySet().iterator().next();
         CompletableFuture<Void> onItsWay = cluster.at(1).remove(name);
@@ -285,7 +285,7 @@ class ReplicationTest {
     }
 
     @Test
-    void a_call_of_nobody_is_surely_not_executed() {
+    void call_to_a_missing_service_or_method_is_reported_as_not_executed() {
         Cluster cluster = cluster("active", 2, 1);
         NotExecutedException none = assertInstanceOf(
                 NotExecutedException.class,
@@ -306,7 +306,7 @@ class ReplicationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void who_waits_is_told_when_all_that_could_answer_are_gone(String algorithm) {
+    void pending_call_has_an_unknown_outcome_when_the_last_replica_crashes(String algorithm) {
         Cluster cluster = cluster(algorithm, 2, 1);
         CompletableFuture<Integer> open = add(cluster, 1, "a");
         cluster.orderNext();
@@ -317,7 +317,7 @@ class ReplicationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void callers_are_refused_while_too_many_wait(String algorithm) {
+    void calls_are_rejected_while_too_many_calls_are_pending(String algorithm) {
         Cluster cluster = cluster(algorithm, 2, 1);
         List<CompletableFuture<Integer>> calls = new ArrayList<>();
         for (int i = 0; i < 5_000; i++) {
@@ -341,7 +341,7 @@ class ReplicationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void checkpoints_bound_what_is_to_be_done_anew(String algorithm) {
+    void checkpoints_limit_the_number_of_operations_that_must_be_replayed(String algorithm) {
         Cluster cluster = cluster(algorithm, 2, 2);
         for (int i = 0; i < 10_000; i++) {
             add(cluster, 0, "t" + i);

@@ -91,7 +91,7 @@ class ServiceInterfaceTest {
     }
 
     @Test
-    void callers_use_any_interface_that_the_services_interface_extends() throws Exception {
+    void proxy_can_be_used_through_any_superinterface_of_the_service_interface() throws Exception {
         Cluster cluster = new Cluster(2);
         cluster.at(0)
                 .replicate(OrderRepository.class, "orders", new Orders())
@@ -153,7 +153,7 @@ class ServiceInterfaceTest {
     }
 
     @Test
-    void a_method_that_can_not_be_called_is_named_with_what_to_do() {
+    void unsupported_method_is_rejected_with_its_name_and_a_suggested_fix() {
         assertEquals(
                 "method " + Repository.class.getName() + ".all(): type java.lang.Object can't be encoded",
                 refusal(Repository.class).split(": use")[0]);
@@ -185,7 +185,7 @@ class ServiceInterfaceTest {
     public interface BothNumbers extends AnyNumber, LongNumber {}
 
     @Test
-    void the_most_specific_result_counts_whatever_the_order_of_the_interfaces() {
+    void most_specific_result_type_is_used_regardless_of_the_order_of_the_superinterfaces() {
         assertEquals(
                 Long.class,
                 new ServiceInterface(BothNumbers.class)

@@ -84,7 +84,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void an_update_waits_for_the_running_call_and_repeats_none() {
+    void model_update_waits_for_the_running_call_and_repeats_no_call() {
         PlainNotesService slow = new PlainNotesService() {
             @Override
             public int add(String text) {
@@ -109,7 +109,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void an_exported_service_that_an_update_withdraws_executes_only_the_calls_that_it_missed() {
+    void exported_service_withdrawn_during_a_model_update_executes_only_the_calls_that_it_missed() {
         Registration exported = export(7);
         replicate(1, NotesService.class, new PlainNotesService());
         add("before");
@@ -126,7 +126,7 @@ class StateContinuityTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void an_object_that_its_user_registers_again_loads_the_state(boolean isExported) {
+    void object_that_the_application_registers_again_reloads_the_state(boolean isExported) {
         Registration first = isExported ? export(7) : replicate(0, NotesService.class, notes);
         add("kept");
         first.close();
@@ -142,7 +142,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void a_primary_takes_over_the_outcome_that_it_had_sent_before_an_update() {
+    void primary_reuses_its_pending_result_after_a_model_update_instead_of_executing_again() {
         cluster.at(0).replicate(NotesService.class, "s", notes).hotStandby();
         cluster.settle();
         Cluster.Node primary = cluster.nodes.get(0);
@@ -164,7 +164,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void another_object_loads_the_state_after_an_update() {
+    void different_object_registered_after_a_model_update_loads_the_state() {
         replicate(0, NotesService.class, notes);
         add("kept");
 
@@ -174,7 +174,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void results_that_are_no_longer_kept_cause_no_mismatch() {
+    void evicted_results_cause_no_mismatch_after_a_recovery() {
         replicate(0, NotesService.class, notes);
         replicate(1, NotesService.class, new PlainNotesService());
         add("x".repeat(60_000));
@@ -190,7 +190,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void an_object_that_has_followed_another_history_loads_the_state() {
+    void object_from_a_diverged_history_reloads_the_state_when_its_node_rejoins() {
         Cluster other = new Cluster(2);
         other.at(0).replicate(NotesService.class, "s", notes).active();
         other.settle();
@@ -220,7 +220,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void the_only_replica_brings_the_state_back_when_it_rejoins() {
+    void only_replica_keeps_its_state_and_repeats_no_call_when_it_rejoins() {
         replicate(0, NotesService.class, notes);
         add("kept");
         Cluster.Node excluded = cluster.nodes.get(0);
@@ -287,7 +287,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void an_object_that_lacks_a_method_of_the_replay_names_the_method() {
+    void object_that_lacks_a_method_needed_for_the_replay_fails_and_names_the_method() {
         replicate(0, Cents.class);
         cluster.settled(cluster.at(0).proxy(Cents.class, "s").book(List.of(1L)));
         cluster.crash(0);

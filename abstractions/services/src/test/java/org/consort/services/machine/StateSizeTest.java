@@ -118,7 +118,7 @@ class StateSizeTest extends InventoryFixture {
     }
 
     @Test
-    void a_growing_state_is_a_condition_before_it_reaches_the_limit() {
+    void growing_state_raises_a_condition_before_it_reaches_the_memory_limit() {
         cluster.stateLimitBytes = 48L * MIB;
         start(0, withPiecesOf(2 << 10));
 
@@ -131,7 +131,7 @@ class StateSizeTest extends InventoryFixture {
     }
 
     @Test
-    void a_few_small_calls_that_add_much_state_are_a_condition_before_the_limit() {
+    void few_small_calls_that_add_much_state_raise_a_condition_before_the_memory_limit() {
         cluster.stateLimitBytes = 48L * MIB;
         start(0, withPiecesOf(MIB));
         start(1, withPiecesOf(MIB));
@@ -145,7 +145,7 @@ class StateSizeTest extends InventoryFixture {
     }
 
     @Test
-    void a_state_above_the_limit_stops_growing_and_can_be_read_and_cleaned() {
+    void state_above_the_memory_limit_stops_growing_but_can_still_be_read_and_cleared() {
         cluster.stateLimitBytes = 12L * MIB;
         Warehouse object = withPiecesOf(8 << 10);
         start(0, object);
@@ -165,7 +165,7 @@ class StateSizeTest extends InventoryFixture {
     }
 
     @Test
-    void a_release_that_repairs_save_can_be_rolled_out() {
+    void release_that_fixes_a_broken_save_method_can_be_rolled_out() {
         Warehouse broken = new Warehouse(100);
         start(0, broken);
         broken.canSave = false;
@@ -182,7 +182,7 @@ class StateSizeTest extends InventoryFixture {
     }
 
     @Test
-    void an_object_that_ignores_the_exception_of_its_stream_sends_no_truncated_state() {
+    void truncated_state_is_not_replicated_if_the_object_swallows_the_exception_of_its_stream() {
         algorithm = ServiceSpec.HOT_STANDBY;
         start(0, new Warehouse(100) {
             @Override

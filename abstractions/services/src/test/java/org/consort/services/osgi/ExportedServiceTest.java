@@ -25,7 +25,7 @@ class ExportedServiceTest {
     }
 
     @Test
-    void a_service_is_named_after_its_interface_or_the_error_says_what_to_set() {
+    void service_name_defaults_to_the_interface_name_or_the_error_names_the_property_to_set() {
         assertEquals(
                 "org.consort.services.osgi.ExportedServiceTest.Shop",
                 export(Shop.class, new Shop() {}).name());

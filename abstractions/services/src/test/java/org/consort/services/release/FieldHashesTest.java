@@ -76,7 +76,7 @@ class FieldHashesTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void a_hash_changes_only_with_the_value(IntFunction<Object> value) {
+    void equal_field_values_have_equal_hashes_and_different_values_have_different_hashes(IntFunction<Object> value) {
         assertEquals(hashes(value.apply(1)), hashes(value.apply(1)));
         assertNotEquals(hashes(value.apply(1)), hashes(value.apply(2)));
     }
@@ -97,7 +97,7 @@ class FieldHashesTest {
     }
 
     @Test
-    void cycles_and_long_chains_end() {
+    void hashing_terminates_for_reference_cycles_and_very_long_chains() {
         List<Object> cycle = new ArrayList<>();
         cycle.add(cycle);
         Holder chain = new Holder(cycle);
@@ -109,7 +109,7 @@ class FieldHashesTest {
     }
 
     @Test
-    void a_collection_that_is_not_of_the_jdk_is_not_read() {
+    void elements_of_a_collection_class_from_outside_the_jdk_are_not_read() {
         List<Object> remote = new AbstractList<>() {
             @Override
             public Object get(int index) {

@@ -71,7 +71,7 @@ class ReleaseFingerprintTest {
     }
 
     @Test
-    void a_changed_class_that_may_be_injected_is_another_release_in_a_folder_and_in_a_jar() throws Exception {
+    void changing_a_class_that_may_be_injected_changes_the_fingerprint_in_a_folder_and_in_a_jar() throws Exception {
         String members = "public Shop(int n) {}";
         String inFolder = fingerprint(members, 10, 0);
         isJar = true;
@@ -81,7 +81,7 @@ class ReleaseFingerprintTest {
     }
 
     @Test
-    void a_changed_library_is_another_release_only_if_the_object_refers_to_it() throws Exception {
+    void changing_a_library_changes_the_fingerprint_only_if_the_object_refers_to_it() throws Exception {
         rulePackage = "library";
         String unrelated = "public Shop(int n) {}";
         String user = "public Shop(int n) {} class Clerk { Runnable task = library.Rule::limit; }";
@@ -103,12 +103,13 @@ class ReleaseFingerprintTest {
                 "final Thread.State mode; public Shop(int n) { mode = Thread.State.values()[n]; }",
                 "record Limits(int most) { static final Limits NONE = new Limits(0); } final Limits limits; public Shop(int n) { limits = new Limits(n); }"
             })
-    void a_changed_parameter_is_another_release(String members) throws Exception {
+    void changing_a_constructor_parameter_kept_in_a_final_field_changes_the_fingerprint(String members)
+            throws Exception {
         assertNotEquals(fingerprint(members, 10, 1), fingerprint(members, 10, 2));
     }
 
     @Test
-    void state_strings_and_transient_fields_do_not_change_the_release() throws Exception {
+    void mutable_state_strings_and_transient_fields_do_not_change_the_fingerprint() throws Exception {
         String members = """
                 int state;
                 final java.util.concurrent.atomic.AtomicLong counter = new java.util.concurrent.atomic.AtomicLong();
@@ -131,7 +132,7 @@ class ReleaseFingerprintTest {
     }
 
     @Test
-    void an_object_whose_rule_is_behind_a_proxy_needs_a_release_name() {
+    void object_whose_logic_is_behind_a_dynamic_proxy_needs_a_release_name() {
         String members = """
                 public interface Limit {}
                 final Object limit = java.lang.reflect.Proxy.newProxyInstance(

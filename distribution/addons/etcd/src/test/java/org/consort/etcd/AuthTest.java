@@ -75,7 +75,7 @@ class AuthTest extends ThreeServers {
      * take.
      */
     @BeforeAll
-    static void compile_the_hash_function() {
+    static void warm_up_the_password_hash_function() {
         assertTrue(Passwords.matches("secret", Passwords.userWith("secret")));
     }
 
@@ -97,7 +97,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void only_root_gets_a_backup_and_not_of_other_tables() {
+    void backup_requires_root_and_is_refused_if_the_group_has_other_tables() {
         assertFails(EtcdError.PERMISSION_DENIED, () -> backup(b));
         assertTrue(backup(a).startsWith("Consort backup"));
 
@@ -109,7 +109,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void the_backup_of_root_has_no_history_or_locks_of_other_tables() {
+    void backup_by_root_contains_no_history_or_locks_of_other_tables() {
         a.put("k", "own value");
         for (String table : List.of("emptied", "dropped")) {
             database().create(table).join();
@@ -136,7 +136,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void permissions_cover_every_part_of_a_request() {
+    void permissions_are_checked_for_every_part_of_a_request() {
         b.put("b", "v");
         assertEquals(List.of("b"), b.keys(rangeOf("a", "e")));
         TxnRequest.Builder unusedWrite =
@@ -161,7 +161,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void a_watch_gets_no_event_that_follows_a_revocation() {
+    void watch_is_cancelled_without_further_events_after_its_permission_is_revoked() {
         var stream = b.watchStream()
                 .send(WatchRequest.newBuilder()
                         .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("b"))));
@@ -178,7 +178,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void a_call_without_a_login_or_a_request_does_not_last() {
+    void open_call_is_ended_if_it_is_unauthenticated_or_sends_no_request() {
         var anonymous = clients.get(2).watchStream();
         var silent = a.open("v3lockpb.Lock/Lock", LockResponse.getDefaultInstance());
         var known = a.watchStream();
@@ -191,7 +191,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void a_write_that_follows_a_revocation_in_the_log_is_refused() {
+    void write_that_is_ordered_after_a_permission_revocation_is_denied() {
         Users users = new Users(Key.of("etcd"), database().get(Store.AUTH, Key.of("etcd")), Optional.empty());
         byte[] revoked = users.stored().toBuilder().removeRoles("u").build().toByteArray();
         Store store = new Store(
@@ -216,7 +216,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void a_token_ends_with_its_time_or_its_password_and_cannot_be_forged() {
+    void token_is_invalid_if_expired_or_forged_or_after_a_password_change() {
         Users users = new Users(Key.of("etcd"), database().get(Store.AUTH, Key.of("etcd")), Optional.empty());
         Instant late = Instant.now().plus(Users.TOKEN_LIFETIME).plusSeconds(1);
         assertFails(EtcdError.INVALID_TOKEN, () -> users.access(new Credentials(token, "", late)));
@@ -232,7 +232,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void a_change_never_gives_a_user_a_password_that_nobody_has_chosen() {
+    void password_change_is_rejected_for_passwordless_users_and_for_hashed_passwords() {
         auth(
                 "UserAdd",
                 UserAddRequest.newBuilder()
@@ -252,7 +252,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void clients_without_a_login_cannot_take_the_memory_of_the_others() throws IOException {
+    void anonymous_clients_cannot_use_up_the_request_memory_of_authenticated_clients() throws IOException {
         EtcdServer server = start(consort.group("a"), Map.of("buffers.limit.mb", "8"));
         int share = (8 << 20) / 16;
         WatchRequest.Builder watch = WatchRequest.newBuilder()
@@ -290,7 +290,7 @@ class AuthTest extends ThreeServers {
 
     /** These bytes are no transaction, so only a server that parses them reports that. */
     @Test
-    void a_transaction_without_permissions_is_not_parsed() {
+    void transaction_from_a_client_without_permissions_is_not_parsed() {
         auth("UserAdd", UserAddRequest.newBuilder().setName("idle").setPassword("secret"));
         PutRequest.Builder invalid = putOf("k", "\7");
         TestClient client = clients.get(2);
@@ -306,7 +306,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void a_large_json_body_without_permissions_is_not_parsed() throws Exception {
+    void large_json_body_from_a_client_without_permissions_is_not_parsed() throws Exception {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create(start(consort.group("a"), Map.of()).url() + "/v3/kv/put"))
                 .POST(HttpRequest.BodyPublishers.ofString("}".repeat(AdmittedCall.ANONYMOUS_REQUEST_BYTES + 1)))
@@ -320,7 +320,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void a_large_request_passes_at_a_node_that_has_yet_to_learn_its_permission() {
+    void large_request_succeeds_at_a_lagging_node_that_has_not_applied_the_permission_grant() {
         auth("UserRevokeRole", UserRevokeRoleRequest.newBuilder().setName("u").setRole("u"));
         TestClient client = clients.get(2).with("token", token);
         assertFails(EtcdError.PERMISSION_DENIED, () -> client.range(rangeOf("b", "")));
@@ -353,7 +353,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void a_large_request_with_a_stale_token_is_told_to_log_in_again() throws IOException {
+    void large_request_with_a_stale_token_fails_with_invalid_token() throws IOException {
         auth("UserChangePassword", PasswordRequest.newBuilder().setName("u").setPassword("new"));
         EtcdServer server = start(consort.group("a"), Map.of("buffers.limit.mb", "4"));
         try (TestClient stale = new TestClient(server).with("token", token)) {
@@ -362,7 +362,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void a_cancelled_login_leaves_the_queue_of_passwords() {
+    void cancelled_login_is_removed_from_the_password_hashing_queue() {
         CompletableFuture<Runnable> queued = new CompletableFuture<>();
         CompletableFuture<Runnable> removed = new CompletableFuture<>();
         ThreadPoolExecutor busy = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>()) {
@@ -388,7 +388,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void a_remembered_login_admits_only_the_current_password_of_that_user() {
+    void login_cache_accepts_only_the_current_password_of_the_same_user() {
         logIn(a, "u", "secret");
         assertFails(EtcdError.AUTH_FAILED, () -> logIn(a, "u", "wrong"));
         assertFails(EtcdError.AUTH_FAILED, () -> logIn(a, "u", "wrong"));
@@ -401,7 +401,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void a_token_may_be_a_bearer_token() {
+    void token_is_accepted_as_a_bearer_token_in_the_authorization_header() {
         clients.get(2).with("authorization", "Bearer " + token).put("b", "v");
     }
 
@@ -429,7 +429,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void the_tokens_of_consort_have_their_roles(@TempDir Path folder) throws IOException {
+    void tokens_from_the_token_file_grant_the_permissions_of_their_roles(@TempDir Path folder) throws IOException {
         Path file = Files.createFile(
                 folder.resolve("tokens"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));

@@ -15,7 +15,7 @@ class BufferLimitTest {
     private final BufferLimit limit = new BufferLimit(100, address(0)::equals, warning -> {});
 
     @Test
-    void many_small_connections_without_permissions_do_not_displace_a_client() {
+    void many_small_anonymous_connections_do_not_get_an_authorized_client_disconnected() {
         assertEquals(List.of(true, true, false, true, true), openAfterCounting(40, 15, 20, 15, 15));
     }
 

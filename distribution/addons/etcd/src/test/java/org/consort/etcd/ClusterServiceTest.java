@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ClusterServiceTest {
 
     @Test
-    void a_new_disk_under_the_name_of_a_voter_is_a_learner() {
+    void member_with_the_name_of_a_voter_but_a_new_disk_is_a_learner() {
         Member member = new Member(0, new MemberId("c", 9), Map.of(), Map.of(VoterId.DISK_PROPERTY, "2"));
 
         assertTrue(ClusterService.isLearner(member, List.of(new VoterId("c", 1))));

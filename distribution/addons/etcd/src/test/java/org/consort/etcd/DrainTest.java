@@ -65,7 +65,7 @@ class DrainTest extends ThreeServers {
     }
 
     @Test
-    void a_node_that_has_failed_sends_its_clients_away() {
+    void streams_end_with_server_stopped_when_the_node_fails() {
         var watch = watch();
         consort.kill("a");
 
@@ -74,7 +74,7 @@ class DrainTest extends ThreeServers {
 
     @Test
     @Tag("full")
-    void a_write_that_cannot_finish_times_out_even_if_it_requires_a_leader() {
+    void unfinished_write_fails_with_timeout_on_close_even_if_it_requires_a_leader() {
         a.with("hasleader", "true");
         var watch = watch();
         consort.pause("a");

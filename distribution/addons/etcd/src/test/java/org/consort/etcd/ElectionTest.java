@@ -39,7 +39,7 @@ class ElectionTest extends ThreeServers {
     }
 
     @Test
-    void a_lock_passes_on_in_order_and_only_after_its_release() {
+    void lock_is_granted_to_waiters_in_order_and_only_after_its_release() {
         LockResponse first = lock(a, a.grant(60)).next();
         long secondLease = b.grant(60);
         TestClient.Exchange<LockResponse> second = lock(b, secondLease);
@@ -52,7 +52,7 @@ class ElectionTest extends ThreeServers {
     }
 
     @Test
-    void a_waiter_that_gives_up_leaves_the_queue() {
+    void cancelled_lock_call_is_removed_from_the_queue() {
         lock(a, a.grant(60)).next();
 
         lock(b, b.grant(600)).cancel();
@@ -62,7 +62,7 @@ class ElectionTest extends ThreeServers {
     }
 
     @Test
-    void a_second_call_of_the_holder_that_gives_up_does_not_release_the_lock() {
+    void cancelling_a_second_lock_call_by_the_holder_does_not_release_the_lock() {
         long lease = a.grant(60);
         lock(a, lease).next();
         consort.pause("b");
@@ -84,7 +84,7 @@ class ElectionTest extends ThreeServers {
     }
 
     @Test
-    void a_waiter_whose_lease_has_ended_does_not_get_the_lock() {
+    void waiter_whose_lease_was_revoked_does_not_get_the_lock() {
         long holder = a.grant(60);
         lock(a, holder).next();
         long lease = b.grant(60);
@@ -121,7 +121,7 @@ class ElectionTest extends ThreeServers {
     }
 
     @Test
-    void a_lease_is_renewed_at_any_member_until_it_has_expired() {
+    void lease_can_be_renewed_at_any_member_until_it_expires() {
         long lease = a.grant(2);
         lock(a, lease).next();
         TestClient.Exchange<LeaseResponse> renewals =

@@ -67,7 +67,7 @@ class KvTest extends ThreeServers {
     }
 
     @Test
-    void ranges_are_filtered_and_sorted_before_they_are_cut() {
+    void ranges_are_filtered_and_sorted_before_the_limit_is_applied() {
         a.put("c", "1");
         long second = a.put("a", "3");
         a.put("b", "2");
@@ -104,7 +104,7 @@ class KvTest extends ThreeServers {
     }
 
     @Test
-    void a_key_is_written_at_most_once_on_any_path() {
+    void transaction_that_could_write_a_key_twice_is_rejected() {
         RequestOp.Builder either = RequestOp.newBuilder()
                 .setRequestTxn(TxnRequest.newBuilder().addSuccess(put("k")).addFailure(put("k")));
         RequestOp.Builder delete = RequestOp.newBuilder()
@@ -121,7 +121,7 @@ class KvTest extends ThreeServers {
     }
 
     @Test
-    void limits_and_mistakes_have_the_errors_of_etcd() {
+    void invalid_and_oversized_requests_fail_with_the_same_errors_as_in_etcd() {
         a.put("large", "x".repeat(Routes.REQUEST_BYTES - 100));
         TxnRequest.Builder many = TxnRequest.newBuilder();
         IntStream.rangeClosed(0, 128).forEach(i -> many.addSuccess(put("k" + i)));
@@ -139,7 +139,7 @@ class KvTest extends ThreeServers {
     }
 
     @Test
-    void compaction_keeps_its_own_revision() {
+    void compacted_revision_stays_readable_but_earlier_revisions_do_not() {
         long first = a.put("k", "1");
         long second = a.put("k", "2");
         long last = a.put("k", "3");
@@ -156,7 +156,7 @@ class KvTest extends ThreeServers {
 
     @Test
     @Tag("full")
-    void a_member_that_is_cut_off_serves_only_clients_that_accept_stale_data() {
+    void partitioned_member_serves_only_serializable_reads() {
         a.put("k", "old");
         b.range(rangeOf("k", ""));
         TestClient.Exchange<WatchResponse> watch = b.with("hasleader", "true").watchStream();

@@ -51,7 +51,7 @@ class LargeResponseTest extends ThreeServers {
                             .setPrevKv(true)));
 
     @Test
-    void concurrent_ranges_take_turns_and_a_watch_sees_the_deletion() throws IOException {
+    void concurrent_large_reads_succeed_and_a_watch_receives_a_large_deletion() throws IOException {
         try (TestClient client = new TestClient(filledServer("4"))) {
             List<KeyValue> all = client.range(rangeOf("k", "l")).getKvsList();
             assertEquals(KEYS, all.size());
@@ -79,7 +79,7 @@ class LargeResponseTest extends ThreeServers {
     }
 
     @Test
-    void the_responses_of_concurrent_transactions_may_exceed_the_buffers() throws IOException {
+    void concurrent_transactions_succeed_even_if_their_responses_exceed_the_buffer_limit() throws IOException {
         TxnRequest.Builder read = TxnRequest.newBuilder()
                 .addSuccess(
                         RequestOp.newBuilder().setRequestRange(rangeOf("k", "l").setLimit(400)));
@@ -97,7 +97,7 @@ class LargeResponseTest extends ThreeServers {
     }
 
     @Test
-    void json_clients_get_the_same() throws Exception {
+    void json_clients_receive_the_same_large_responses_as_grpc_clients() throws Exception {
         EtcdServer server = filledServer("4");
         List<KeyValue> all = a.range(rangeOf("k", "l")).getKvsList();
         RangeResponse.Builder range = RangeResponse.newBuilder();
@@ -123,7 +123,7 @@ class LargeResponseTest extends ThreeServers {
     }
 
     @Test
-    void a_watch_that_stalls_after_a_large_response_delays_no_range() throws IOException {
+    void watch_that_stalls_after_a_large_response_does_not_delay_range_reads() throws IOException {
         EtcdServer server = filledServer("18");
         try (TestClient stalling = new TestClient(server);
                 TestClient other = new TestClient(server)) {
@@ -145,7 +145,7 @@ class LargeResponseTest extends ThreeServers {
     }
 
     @Test
-    void a_stalled_watch_keeps_no_large_deletion_in_memory() throws IOException {
+    void stalled_watch_does_not_keep_the_events_of_a_large_deletion_in_memory() throws IOException {
         try (TestClient client = new TestClient(filledServer("4"))) {
             var stream = watchKeys(client, "x", "k");
             a.put("x", "v".repeat(500_000));
@@ -180,7 +180,7 @@ class LargeResponseTest extends ThreeServers {
     }
 
     @Test
-    void a_page_can_begin_after_the_longest_key() {
+    void range_bound_may_be_a_key_of_maximum_length_plus_a_zero_byte() {
         String longest = "k".repeat(8192);
         a.put(longest, "v");
         a.put("l", "v");

@@ -55,7 +55,7 @@ class OperationsTest extends ThreeServers {
     }
 
     @Test
-    void a_renewed_certificate_is_used_and_a_bad_one_is_not() throws Exception {
+    void renewed_certificate_is_loaded_only_if_its_key_matches() throws Exception {
         X509Bundle authority = new CertificateBuilder()
                 .subject("CN=ca")
                 .setIsCertificateAuthority(true)
@@ -79,7 +79,7 @@ class OperationsTest extends ThreeServers {
     }
 
     @Test
-    void a_certificate_for_another_type_of_key_is_refused() throws Exception {
+    void reloaded_certificate_with_an_unsupported_key_type_is_rejected() throws Exception {
         CertificateBuilder builder = new CertificateBuilder().subject("CN=a").setIsCertificateAuthority(true);
         X509Bundle old = builder.buildSelfSigned();
         mount(old, old);

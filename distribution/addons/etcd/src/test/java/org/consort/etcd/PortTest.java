@@ -62,7 +62,7 @@ class PortTest extends ThreeServers {
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
-    void json_has_the_names_and_errors_of_etcds_gateway() throws Exception {
+    void json_api_uses_the_same_field_names_and_errors_as_etcds_gateway() throws Exception {
         assertEquals(
                 200,
                 post("/v3beta/kv/put", "{\"key\":\"aw==\",\"value\":\"dg==\",\"retry\":null}")
@@ -159,7 +159,7 @@ class PortTest extends ThreeServers {
     }
 
     @Test
-    void unknown_fields_are_not_kept() throws IOException {
+    void unknown_protobuf_fields_are_discarded_and_do_not_count_towards_the_memory_limit() throws IOException {
         WatchRequest.Builder padded = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder())
                 .setUnknownFields(UnknownFieldSet.newBuilder()
@@ -231,7 +231,7 @@ class PortTest extends ThreeServers {
     }
 
     @Test
-    void a_small_transaction_passes_when_the_memory_for_requests_is_full() throws IOException {
+    void small_transaction_succeeds_when_the_request_memory_is_exhausted() throws IOException {
         try (TestClient client = new TestClient(start(consort.group("a"), Map.of("buffers.limit.mb", "4")))) {
             // Each stream holds its last request, and the four of them leave 100 bytes.
             WatchRequest.Builder large = WatchRequest.newBuilder()
@@ -249,7 +249,7 @@ class PortTest extends ThreeServers {
     }
 
     @Test
-    void connections_that_are_reset_at_once_do_not_flood_the_log() throws IOException {
+    void connections_that_are_reset_immediately_do_not_flood_the_log() throws IOException {
         EtcdServer server = start(consort.group("a"), Map.of());
         ByteArrayOutputStream logged = new ByteArrayOutputStream();
         PrintStream standardError = System.err;
@@ -292,7 +292,7 @@ class PortTest extends ThreeServers {
     }
 
     @Test
-    void the_key_must_belong_to_the_certificate(@TempDir Path folder) throws Exception {
+    void tls_key_that_does_not_match_the_certificate_is_rejected(@TempDir Path folder) throws Exception {
         CertificateBuilder builder = new CertificateBuilder().subject("CN=a").setIsCertificateAuthority(true);
         Path key = Files.writeString(
                 folder.resolve("key"), builder.buildSelfSigned().getPrivateKeyPEM());
@@ -303,7 +303,7 @@ class PortTest extends ThreeServers {
     }
 
     @Test
-    void a_web_page_cannot_write() throws Exception {
+    void request_with_an_origin_header_from_a_web_page_is_rejected() throws Exception {
         HttpRequest put = request("/v3/kv/put", "{\"key\":\"aw==\"}")
                 .header("Origin", "https://example.org")
                 .build();
@@ -377,7 +377,7 @@ class PortTest extends ThreeServers {
     }
 
     @Test
-    void a_client_certificate_is_required_and_names_the_user(@TempDir Path folder) throws Exception {
+    void client_certificate_is_required_and_its_common_name_identifies_the_user(@TempDir Path folder) throws Exception {
         X509Bundle authority = new CertificateBuilder()
                 .subject("CN=ca")
                 .setIsCertificateAuthority(true)

@@ -21,21 +21,21 @@ class ReadThrottleTest {
     private final List<String> events = new ArrayList<>();
 
     @Test
-    void input_passes_at_once_while_little_memory_waits_for_tasks() {
+    void input_is_not_delayed_while_little_memory_is_waiting_to_be_freed() {
         read(1, channel -> later(channel, () -> events.add("task")));
 
         assertEquals(List.of("0", "1", "2", "task", "task", "task"), events);
     }
 
     @Test
-    void tasks_run_first_if_they_will_free_much_memory() {
+    void input_is_delayed_until_queued_tasks_run_if_they_will_free_much_memory() {
         read(ReadThrottle.UNFREED_LIMIT_BYTES, channel -> later(channel, () -> events.add("task")));
 
         assertEquals(List.of("0", "task", "1", "task", "2", "task"), events);
     }
 
     @Test
-    void the_waiting_input_of_a_closed_connection_is_dropped() {
+    void delayed_input_of_a_closed_connection_is_dropped() {
         read(
                 ReadThrottle.UNFREED_LIMIT_BYTES,
                 channel -> later(channel, () -> channel.unsafe().close(channel.voidPromise())));
@@ -44,14 +44,14 @@ class ReadThrottleTest {
     }
 
     @Test
-    void waiting_input_can_be_discarded() {
+    void discard_drops_the_delayed_input_of_a_connection() {
         read(ReadThrottle.UNFREED_LIMIT_BYTES, channel -> later(channel, () -> throttle.discard(channel)));
 
         assertEquals(List.of("0"), events);
     }
 
     @Test
-    void future_input_can_be_discarded() {
+    void discard_drops_the_future_input_of_a_connection() {
         read(1, throttle::discard);
 
         assertEquals(List.of("0"), events);

@@ -27,7 +27,7 @@ class ResponseBudgetTest {
     private final EmbeddedChannel other = connection(2);
 
     @Test
-    void huge_responses_are_sent_one_at_a_time_and_delay_no_small_one() {
+    void huge_responses_are_sent_one_at_a_time_and_do_not_delay_small_ones() {
         Call first = request(one, 1000);
         Call cancelled = request(other, 1000);
         Call second = request(other, 1000);
@@ -41,7 +41,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void a_connection_leaves_room_for_others() {
+    void one_connection_cannot_reserve_the_whole_budget() {
         Call first = request(one, 50);
         request(one, 50);
 
@@ -49,7 +49,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void a_response_that_has_grown_while_it_waited_waits_again() {
+    void admitted_response_waits_again_if_it_has_outgrown_its_reservation() {
         request(one, 50);
 
         assertFalse(budget.holdOrWait(request(other, 50), 51, () -> {}));
@@ -72,7 +72,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void a_huge_response_does_not_outlast_the_writes_that_may_replace_its_rows() {
+    void reader_of_a_huge_response_is_disconnected_once_writes_may_have_replaced_its_rows() {
         request(one, 401);
         request(other, 25);
         // The history has ten revisions, so it is replaced at 1, 12 and 23.

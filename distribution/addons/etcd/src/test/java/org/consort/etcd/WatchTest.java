@@ -58,7 +58,7 @@ class WatchTest extends ThreeServers {
     }
 
     @Test
-    void a_watch_resumes_at_the_compacted_revision_but_not_before() {
+    void watch_can_start_at_the_compacted_revision_but_not_earlier() {
         long first = a.put("k", "1");
         long second = a.put("k", "2");
         b.compact(second);
@@ -72,7 +72,7 @@ class WatchTest extends ThreeServers {
     }
 
     @Test
-    void a_client_that_reads_late_gets_every_event_once_and_progress_only_after_them() {
+    void slow_client_receives_every_event_once_and_the_progress_response_after_them() {
         a.put("other", "");
         create(watchOf("k"));
         List<CompletableFuture<Long>> writes = IntStream.range(0, 3000)
@@ -93,7 +93,7 @@ class WatchTest extends ThreeServers {
     }
 
     @Test
-    void a_client_that_falls_behind_the_history_is_told() {
+    void watch_of_a_client_that_falls_behind_the_history_is_cancelled_as_compacted() {
         a.put("other", "");
         create(watchOf("k"));
         List<Long> written = IntStream.range(0, 40)
@@ -111,7 +111,7 @@ class WatchTest extends ThreeServers {
     }
 
     @Test
-    void an_idle_watch_hears_of_the_writes_to_other_keys() {
+    void idle_watch_receives_progress_notifications_after_writes_to_other_keys() {
         create(watchOf("idle").setProgressNotify(true));
         long revision = a.put("other", "v");
 
@@ -123,7 +123,7 @@ class WatchTest extends ThreeServers {
     }
 
     @Test
-    void a_large_revision_comes_in_fragments_if_the_client_allows_it() {
+    void large_revision_is_sent_in_fragments_if_the_client_allows_it() {
         a.put("other", "");
         create(watchOf("k").setRangeEnd(bytes("l")).setFragment(true));
 

@@ -26,8 +26,7 @@ class EventRecorderTest {
     private final ConsortExtension cluster = ConsortExtension.withMembers(3);
 
     @Test
-    void a_recording_has_views_stack_changes_suspicions_and_the_time_for_which_the_group_was_blocked(
-            @TempDir Path folder) throws Exception {
+    void recording_contains_views_stack_changes_suspicions_and_blocked_periods(@TempDir Path folder) throws Exception {
         Group c = cluster.group("c");
         Path file = folder.resolve("consort.jfr");
         try (Recording recording = new Recording()) {

@@ -34,7 +34,7 @@ class ConsortMetricsTest {
     }
 
     @Test
-    void prometheus_gets_the_names_and_values_of_the_catalogue_until_the_binder_is_closed() {
+    void catalogue_metrics_are_published_to_prometheus_until_the_binder_is_closed() {
         Group group = consort.start("b");
         try (ConsortMetrics metrics = new ConsortMetrics(group)) {
             metrics.bindTo(registry);

@@ -74,7 +74,7 @@ class ConsortLockProviderTest {
     }
 
     @Test
-    void after_a_lost_answer_only_the_caller_that_was_granted_the_lock_gets_it() {
+    void after_an_unknown_outcome_lock_succeeds_only_if_the_write_granted_the_lock() {
         Group deaf = faulty(steps -> {
             Outcome.of(database.submit(steps)).join();
             return CompletableFuture.failedFuture(new OutcomeUnknownException("lost"));
@@ -85,7 +85,7 @@ class ConsortLockProviderTest {
     }
 
     @Test
-    void a_delayed_call_does_not_repeat_a_job_that_has_run_meanwhile() {
+    void delayed_lock_call_fails_if_the_lock_was_still_held_when_the_call_began() {
         lock(group).orElseThrow().unlock();
 
         assertEquals(Optional.empty(), lock(delayedBy(2)));
@@ -93,7 +93,7 @@ class ConsortLockProviderTest {
     }
 
     @Test
-    void a_grant_that_arrives_after_its_end_is_not_used() {
+    void lock_that_is_granted_only_after_its_expiry_is_not_used() {
         assertEquals(Optional.empty(), lock(delayedBy(11)));
     }
 
@@ -105,7 +105,7 @@ class ConsortLockProviderTest {
     }
 
     @Test
-    void a_former_holder_does_not_release_the_lock_of_the_next() {
+    void unlock_by_an_expired_holder_does_not_release_the_next_holders_lock() {
         SimpleLock former = lock(group).orElseThrow();
         advanceClock(11);
         assertTrue(lock(group).isPresent());

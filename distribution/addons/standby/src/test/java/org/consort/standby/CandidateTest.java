@@ -92,7 +92,7 @@ class CandidateTest {
     }
 
     @Test
-    void a_move_lets_the_daemon_finish_before_the_next_one_starts() throws Exception {
+    void move_lets_the_old_daemon_exit_before_the_new_one_starts() throws Exception {
         released("");
         start(
                 "a",
@@ -112,7 +112,7 @@ class CandidateTest {
     }
 
     @Test
-    void a_node_that_stops_has_its_holder_stop_gently_and_nobody_is_fenced() throws Exception {
+    void stopping_a_node_stops_its_daemon_gracefully_and_hands_over_without_fencing() throws Exception {
         released("");
         start(
                 "a",
@@ -146,7 +146,7 @@ class CandidateTest {
     }
 
     @Test
-    void only_the_first_process_of_the_daemon_gets_a_reload() throws Exception {
+    void sighup_is_forwarded_only_to_the_main_process_of_the_daemon() throws Exception {
         released("");
         start(
                 "a",
@@ -161,7 +161,7 @@ class CandidateTest {
     }
 
     @Test
-    void what_a_daemon_leaves_behind_is_stopped_gently() throws Exception {
+    void leftover_child_processes_receive_sigterm_when_the_daemon_exits() throws Exception {
         released("");
         start(
                 "a",
@@ -173,7 +173,7 @@ class CandidateTest {
     }
 
     @Test
-    void a_missing_carrier_is_tolerated_like_a_failing_check() throws Exception {
+    void lost_network_link_is_tolerated_until_the_check_timeout() throws Exception {
         HealthCheck patient =
                 new HealthCheck(StandbySettings.of(Fixture.line("web", "--check-timeout=1h", "true")), Map.of());
         HealthCheck strict =
@@ -186,7 +186,7 @@ class CandidateTest {
 
     /** {@code .ci/outside standby} has the renewals of a whole day. */
     @Test
-    void the_guard_does_not_grow_with_its_renewals() throws Exception {
+    void guard_memory_does_not_grow_with_the_number_of_lease_renewals() throws Exception {
         Guard guard = guard();
         Path pages =
                 Path.of("/proc/" + startDaemon(guard).parent().orElseThrow().pid() + "/statm");
@@ -212,7 +212,7 @@ class CandidateTest {
     }
 
     @Test
-    void a_daemon_that_detaches_is_killed_with_the_remedy() throws Exception {
+    void daemon_that_detaches_is_killed_with_advice_to_stay_in_the_foreground() throws Exception {
         released("");
         start("a", "mkdir once 2>/dev/null && setsid -f sleep 601; true");
 
@@ -241,7 +241,7 @@ class CandidateTest {
     }
 
     @Test
-    void a_fence_that_is_given_up_leaves_no_process_behind() throws Exception {
+    void aborted_fence_command_leaves_no_process_behind() throws Exception {
         Path pid = folder.resolve("pid");
         ShellCommand fence =
                 new ShellCommand(inFolder("(sleep 600 2>&- & echo $! >new); mv new pid; sleep 600"), Map.of(), 1);
@@ -287,7 +287,7 @@ class CandidateTest {
     }
 
     @Test
-    void a_frozen_guard_is_killed_and_confirms_nothing() throws Exception {
+    void frozen_guard_is_killed_and_does_not_confirm_that_the_daemon_has_stopped() throws Exception {
         Guard guard = guard();
         ProcessHandle child = startDaemon(guard);
         Program.of("sh", "-c", "kill -STOP " + child.parent().orElseThrow().pid())

@@ -45,7 +45,7 @@ class ServiceLeaseTest {
     private ServiceLease b;
 
     @BeforeEach
-    void start_at_a() throws IOException {
+    void let_candidate_a_acquire_the_lease() throws IOException {
         node = Fixture.endpoint(consort.group("a"));
         a = candidate("a", "6s");
         b = candidate("b", "6s");
@@ -145,7 +145,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void the_first_deadline_counts_from_the_claim() throws IOException {
+    void first_deadline_counts_from_sending_the_claim_not_from_its_reply() throws IOException {
         release(a);
         beforeReply(2, () -> nowMillis += 4000);
 
@@ -163,7 +163,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void of_two_concurrent_claims_one_wins() throws IOException {
+    void only_one_of_two_concurrent_claims_wins() throws IOException {
         release(a);
         beforeReply(1, () -> assertTrue(b.tryAcquire()));
 
@@ -173,7 +173,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void the_lease_of_the_holder_counts() throws IOException {
+    void takeover_waits_for_the_lease_duration_of_the_holder_not_of_the_successor() throws IOException {
         release(a);
 
         assertEquals(0, millisUntilStart(candidate("c", "12s")));
@@ -181,7 +181,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void an_unconfirmed_stop_releases_nothing() throws IOException {
+    void lease_is_not_released_and_must_expire_if_the_daemons_stop_is_unconfirmed() throws IOException {
         a.end(false);
         a.observe();
 
@@ -199,7 +199,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void a_silent_holder_must_be_fenced_until_someone_has_done_so() throws IOException {
+    void silent_holder_remains_unfenced_until_a_successor_has_activated_the_lease() throws IOException {
         ServiceLease c = candidate("c", "6s");
         acquire(b);
         release(b);
@@ -221,7 +221,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void a_group_that_has_lost_its_state_waits_for_the_forgotten_holder() throws IOException {
+    void after_the_group_loses_its_state_a_new_holder_waits_the_maximum_lease_time() throws IOException {
         bootstrapAgain();
         acquire(b);
         release(b);
@@ -233,7 +233,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void a_forgotten_holder_with_a_longer_lease_stops_first() throws IOException {
+    void holder_with_a_longer_lease_stops_before_the_takeover_even_if_its_row_is_lost() throws IOException {
         release(a);
         ServiceLease c = candidate("c", "15s");
         millisUntilStart(c);
@@ -245,7 +245,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void a_node_that_has_bootstrapped_a_group_of_its_own_starts_no_daemon() {
+    void lease_cannot_be_acquired_at_a_node_that_is_alone_in_a_newly_bootstrapped_group() {
         bootstrapAlone();
 
         assertThrows(IOException.class, b::tryAcquire);
@@ -253,7 +253,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void a_release_from_a_backup_is_not_trusted() throws IOException {
+    void released_lease_restored_from_a_backup_still_requires_the_maximum_wait() throws IOException {
         release(a);
         String backup = database().read(TABLE, ROW).join().orElseThrow().text();
         assertEquals(0, millisUntilStart(a));
@@ -265,7 +265,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void a_group_whose_minority_may_continue_is_refused() {
+    void group_with_the_last_survivor_policy_is_rejected() {
         policy = "last-survivor";
         bootstrapAgain();
 
@@ -273,7 +273,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void a_move_reserves_the_lease_for_its_target_but_not_forever() throws IOException {
+    void move_reserves_the_lease_for_its_target_for_only_one_lease_duration() throws IOException {
         candidate("c", "15s").observe();
         FutureTask<String> move = new FutureTask<>(() -> Fixture.run(node, "standby move web --to c"));
         Daemons.start(move, "move");

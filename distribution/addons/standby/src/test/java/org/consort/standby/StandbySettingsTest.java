@@ -24,7 +24,7 @@ class StandbySettingsTest {
         web --address ::2/64 --address ::3/64 -- true    | exactly one value
         web --fence= -- true                             | not empty
         """)
-    void refuses_invalid_arguments_with_the_remedy(String words, String remedy) {
+    void invalid_arguments_are_rejected_with_advice_on_how_to_fix_them(String words, String remedy) {
         Exception refusal =
                 assertThrows(IllegalArgumentException.class, () -> StandbySettings.of(Fixture.line(words.split(" "))));
 

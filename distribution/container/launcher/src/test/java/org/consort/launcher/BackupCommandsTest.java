@@ -88,7 +88,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void a_restore_is_not_taken_for_a_side_of_a_partition() {
+    void revisions_keep_rising_after_restore_with_last_survivor_policy() {
         put("lost");
         long lost = put("lost too");
         stack = settings -> settings.with("policy", "last-survivor");
@@ -97,7 +97,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void revisions_and_tokens_rise_whichever_backup_is_restored() throws IOException {
+    void revisions_and_tokens_keep_rising_whichever_backup_is_restored() throws IOException {
         long token = lock();
         long revision = put("later");
         Path second = backup("second");
@@ -129,7 +129,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void a_backup_records_its_time_and_a_copy_keeps_it() throws IOException {
+    void backup_records_its_time_and_an_exported_copy_keeps_it() throws IOException {
         clockAheadMillis = Instant.parse("2100-01-01T00:00:00Z").toEpochMilli() - System.currentTimeMillis() + 1_000;
         Path later = backup("later");
         Path copy = folder.resolve("copy");
@@ -142,7 +142,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void a_partial_backup_has_no_other_model_and_can_be_restored() throws IOException {
+    void partial_backup_contains_only_the_selected_rows_and_can_be_restored() throws IOException {
         database.create("other").join();
         database.put("t", Key.of("other"), new byte[1]).join();
         long token = lock();
@@ -180,7 +180,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void a_node_with_a_backup_does_not_join_a_running_group() {
+    void node_with_a_restored_backup_refuses_to_join_a_running_group() {
         run(0, "restore", file, "--to", log("new"));
         Group other = start("new", address());
 
@@ -189,7 +189,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void damage_is_refused_and_nothing_is_overwritten() throws IOException {
+    void damaged_files_are_rejected_and_existing_files_are_never_overwritten() throws IOException {
         stop_all();
         byte[] good = Files.readAllBytes(file);
         byte[] flipped = good.clone();
@@ -214,7 +214,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void an_export_leads_past_an_entry_that_a_model_cannot_apply() {
+    void export_until_an_index_recovers_from_an_entry_that_crashes_a_model() {
         String large = "x".repeat(600_000);
         long last = put(large) - ExtendedDatabase.of(database).tokenBase();
         group.get(Runnable.class).run();
@@ -260,7 +260,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void a_stalled_backup_blocks_no_writes_and_its_failure_is_reported() throws IOException {
+    void a_stalled_backup_does_not_block_writes_and_its_failure_is_reported() throws IOException {
         CompletableFuture<String> failure = new CompletableFuture<>();
         CompletableFuture<Receipt> stalled = group.admin().backup(new OutputStream() {
             @Override
@@ -280,7 +280,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void the_warning_of_overwritten_entries_ends_when_their_file_is_deleted() throws IOException {
+    void overwritten_entries_warning_clears_when_the_review_file_is_deleted() throws IOException {
         stop_all();
         Path entries = Files.createFile(log("old").resolve("overwritten-000000001.review"));
         bootstrap("old");
@@ -292,7 +292,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void a_running_node_writes_a_deleted_owner_file_again() throws IOException {
+    void a_running_node_recreates_its_deleted_owner_file() throws IOException {
         Path owner = log("old").resolve("owner");
         String content = Files.readString(owner);
 

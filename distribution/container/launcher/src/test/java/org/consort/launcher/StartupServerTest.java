@@ -85,7 +85,7 @@ class StartupServerTest {
     }
 
     @Test
-    void the_process_lives_and_nothing_is_ready() throws IOException {
+    void liveness_probe_gets_200_and_all_other_requests_get_503() throws IOException {
         int port = freePort();
         try (StartupServer unused = open(configure(port))) {
             String live = ask(port, "GET /health/live HTTP/1.1");
@@ -103,7 +103,7 @@ class StartupServerTest {
     }
 
     @Test
-    void a_silent_client_delays_nobody_and_the_port_is_free_at_once() throws IOException {
+    void silent_client_does_not_delay_probes_and_close_frees_the_port_immediately() throws IOException {
         int port = freePort();
         StartupServer open = open(configure(port));
         try (Socket silent = connect(port)) {
@@ -117,7 +117,7 @@ class StartupServerTest {
     }
 
     @Test
-    void it_goes_when_no_server_will_come() throws IOException {
+    void server_stops_when_the_http_configuration_file_is_deleted() throws IOException {
         int port = freePort();
         Path configuration = configure(port);
         StartupServer open = open(configuration);
@@ -129,7 +129,7 @@ class StartupServerTest {
     }
 
     @Test
-    void a_port_that_is_taken_stays_with_its_owner() throws IOException {
+    void server_does_not_take_over_a_port_that_is_already_in_use() throws IOException {
         try (ServerSocket owner = bound(0);
                 StartupServer unused = open(configure(owner.getLocalPort()));
                 Socket client = connect(owner.getLocalPort());
@@ -139,7 +139,7 @@ class StartupServerTest {
     }
 
     @Test
-    void idle_connections_do_not_keep_a_probe_out() throws IOException {
+    void idle_connections_do_not_lock_out_a_probe() throws IOException {
         int port = freePort();
         List<Socket> idle = new ArrayList<>();
         try (StartupServer unused = open(configure(port))) {

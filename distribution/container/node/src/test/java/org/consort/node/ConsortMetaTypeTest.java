@@ -48,7 +48,7 @@ class ConsortMetaTypeTest {
     }
 
     @Test
-    void a_group_can_run_on_what_is_installed_and_what_is_configured_stays_among_the_choices() {
+    void choices_include_the_installed_modules_and_the_configured_values() {
         ConsortMetaType forms = forms(Map.of("protocol", "gone", "security", "unknown"), "sequencer", "quorum");
 
         assertArrayEquals(
@@ -65,7 +65,7 @@ class ConsortMetaTypeTest {
     }
 
     @Test
-    void only_what_the_host_reads_has_a_form() {
+    void node_configuration_has_a_form_and_an_unrelated_pid_is_rejected() {
         ConsortMetaType forms = forms(Map.of());
 
         assertEquals(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class NodeConfigurationTest {
 
     @Test
-    void the_setting_comes_before_the_property_and_the_property_before_the_home() {
+    void data_setting_overrides_the_framework_property_which_overrides_the_home() {
         assertEquals(Path.of("/a"), NodeConfiguration.dataDirectory("/a", Map.of("consort.data", "/b")::get));
         assertEquals(
                 Path.of("/b"),
@@ -21,7 +21,7 @@ class NodeConfigurationTest {
     }
 
     @Test
-    void data_never_goes_where_cleaning_deletes_it_or_tools_miss_it() {
+    void data_directory_is_rejected_if_missing_inside_a_cache_or_unknown_to_the_tools() {
         assertRefused("no data directory", "", Map.of());
         assertRefused("is cleaned", "felix-cache/consort", Map.of());
         assertRefused("is cleaned", "/cache/consort", Map.of("org.osgi.framework.storage", "/cache"));
@@ -30,7 +30,7 @@ class NodeConfigurationTest {
     }
 
     @Test
-    void keys_of_the_container_are_no_settings() {
+    void keys_that_the_osgi_container_adds_are_not_treated_as_settings() {
         Map<String, Object> given =
                 Map.of("name", "a", "org.apache.karaf.features.configKey", "x", ":configurator:policy", "force");
         assertEquals(Map.of("name", "a"), ConfigurationVersion.of(given).settings());

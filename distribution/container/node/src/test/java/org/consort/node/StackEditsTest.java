@@ -63,7 +63,7 @@ class StackEditsTest {
     }
 
     @Test
-    void an_edit_changes_only_its_own_keys_of_the_running_stack() {
+    void an_edit_changes_only_the_edited_keys_of_the_running_stack() {
         runs = MOVED;
         assertEquals(Optional.empty(), reconcile("heartbeat.ms=100"));
 
@@ -76,7 +76,7 @@ class StackEditsTest {
     }
 
     @Test
-    void an_edit_is_not_proposed_on_top_of_a_stack_that_has_just_been_replaced() {
+    void an_edit_is_postponed_if_the_groups_stack_has_just_changed() {
         edits.follow(group);
         runs = MOVED;
 
@@ -111,14 +111,14 @@ class StackEditsTest {
     }
 
     @Test
-    void a_missing_line_does_not_change_a_running_group() {
+    void a_missing_protocol_line_does_not_change_the_stack_of_a_running_group() {
         runs = MOVED;
         reconcile("protocol=quorum", "quorum.storage=durable", "transport=fast");
         assertEquals(MOVED, merged("protocol="));
     }
 
     @Test
-    void an_edit_through_config_admin_outlasts_the_next_reading_of_the_file() {
+    void an_edit_through_config_admin_is_not_undone_when_the_file_is_read_again() {
         edits.received(file("protocol=quorum"), false, false);
         assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
         accept();
@@ -132,7 +132,7 @@ class StackEditsTest {
     }
 
     @Test
-    void seeds_stay_addresses_on_the_transport_that_they_were_written_for() {
+    void existing_seeds_keep_their_transport_when_the_transport_is_changed() {
         assertEquals("tcp@a:1", edits.merge(file("transport=fast")).get("seeds"));
         assertEquals(
                 "b:2,tcp@a:1",
@@ -140,7 +140,7 @@ class StackEditsTest {
     }
 
     @Test
-    void a_node_starts_with_the_last_stack_until_its_file_says_the_same() {
+    void a_node_restarts_with_the_recorded_stack_until_its_file_matches_that_stack() {
         runs = MOVED;
         reconcile();
         assertEquals(MOVED, GroupConfiguration.stack(GroupConfiguration.atStart(file(), data)));
@@ -154,7 +154,7 @@ class StackEditsTest {
     }
 
     @Test
-    void a_record_that_is_damaged_or_not_written_is_reported() throws IOException {
+    void an_unwritable_or_damaged_stack_record_is_reported() throws IOException {
         Path file = StackRecord.file(data, "orders");
         Path obstacle = Files.createDirectory(Path.of(file + ".new"));
         runs = MOVED;
@@ -168,7 +168,7 @@ class StackEditsTest {
     }
 
     @Test
-    void an_edit_that_is_undone_during_its_vote_is_undone_in_the_group() {
+    void an_edit_that_is_reverted_during_its_vote_is_also_reverted_in_the_group() {
         assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
         assertThrows(PostponedException.class, this::reconcile);
         accept();
@@ -196,7 +196,7 @@ class StackEditsTest {
     }
 
     @Test
-    void the_stack_the_seeds_and_the_defaults_of_a_form_need_no_rejoin() {
+    void changes_of_the_stack_the_seeds_or_form_defaults_need_no_rejoin() {
         List<String> protocols = List.of("quorum", "ring");
         Map<String, String> same =
                 GroupConfiguration.withStack(file("policy=majority", "seeds=b:2", "workers="), MOVED);

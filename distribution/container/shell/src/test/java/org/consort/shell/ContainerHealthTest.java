@@ -73,8 +73,8 @@ class ContainerHealthTest {
 
     @ParameterizedTest
     @CsvSource({"MODEL_FAILED, false", "MODEL_STARTING, false", "MODEL_DEGRADED, true", "NOT_VOTING, true"})
-    void a_node_has_started_only_when_its_models_serve(Group.Condition.Kind kind, boolean hasStarted)
-            throws InterruptedException {
+    void local_check_fails_for_a_starting_or_failed_model_but_tolerates_warnings(
+            Group.Condition.Kind kind, boolean hasStarted) throws InterruptedException {
         Group.Status status = new Group.Status(
                 Group.State.ACTIVE,
                 Optional.empty(),

@@ -10,7 +10,7 @@ class MissingPackagesTest {
     private static final String SPI = "org.consort.spi.protocol";
 
     @Test
-    void a_package_of_another_version_is_named_with_the_one_that_is_there() {
+    void wrong_package_version_is_reported_with_the_available_versions() {
         String filter = "(&(osgi.wiring.package=" + SPI + ")(version>=2.0.0)(!(version>=3.0.0)))";
 
         assertEquals(
@@ -19,7 +19,7 @@ class MissingPackagesTest {
     }
 
     @Test
-    void a_package_that_nobody_has_is_named() {
+    void package_that_no_bundle_exports_is_reported_by_name() {
         assertEquals(
                 "package org.other, which no bundle exports",
                 MissingPackages.ofPackage("org.other", "(osgi.wiring.package=org.other)", List.of()));

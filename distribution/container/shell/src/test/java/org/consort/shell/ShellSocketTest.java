@@ -59,7 +59,7 @@ class ShellSocketTest {
     }
 
     @Test
-    void a_confirmation_repeats_no_other_command() throws Exception {
+    void only_a_line_with_a_single_command_is_repeated_after_a_confirmation() throws Exception {
         try (ServerSocketChannel server = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
                 SocketChannel client = SocketChannel.open(server.getLocalAddress())) {
             DataOutputStream out = new DataOutputStream(new ChannelOutput(client));
@@ -76,7 +76,7 @@ class ShellSocketTest {
     }
 
     @Test
-    void the_socket_is_seen_when_commands_are_known_and_not_before() throws Exception {
+    void socket_file_appears_only_after_the_commands_are_registered() throws Exception {
         Path file = home.resolve("run/shell.sock");
         ShellSocket socket = new ShellSocket(home, fake(CommandProcessor.class), new NodeServices(), () -> {});
         assertTrue(looks.await(LIMIT_NANOS, TimeUnit.NANOSECONDS));

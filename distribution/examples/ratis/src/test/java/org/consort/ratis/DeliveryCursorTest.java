@@ -35,7 +35,7 @@ class DeliveryCursorTest {
     }
 
     @Test
-    void only_the_next_command_of_a_member_takes_effect() {
+    void duplicate_and_out_of_order_commands_of_a_member_are_ignored() {
         assertEquals(
                 List.of(false, true, false, true),
                 Stream.of(3, 2, 2, 3)
@@ -45,7 +45,7 @@ class DeliveryCursorTest {
     }
 
     @Test
-    void a_removal_that_another_leader_has_appended_has_no_effect() {
+    void a_removal_from_an_earlier_term_has_no_effect() {
         assertEquals(Optional.empty(), commit(0, 2, new Command.Remove(TERM - 1, 1)));
         commit(0, 3, new Command.Remove(TERM, 1));
 
@@ -54,7 +54,7 @@ class DeliveryCursorTest {
     }
 
     @Test
-    void a_joiner_that_two_members_admit_enters_once() {
+    void a_joiner_that_two_members_admit_is_added_only_once() {
         commit(0, 2, new Command.Join(7, member(0, "c")));
         commit(1, 2, new Command.Join(7, member(0, "c")));
 
@@ -64,7 +64,7 @@ class DeliveryCursorTest {
     }
 
     @Test
-    void a_joiner_delivers_what_follows_its_view_from_the_whole_log_or_from_an_earlier_snapshot() {
+    void a_joiner_delivers_only_entries_after_its_view_with_or_without_a_snapshot() {
         LogEntry snapshot = snapshot();
         commit(1, 2, block());
         commit(0, 2, new Command.Join(7, member(0, "c")));
@@ -86,7 +86,7 @@ class DeliveryCursorTest {
     }
 
     @Test
-    void nothing_is_delivered_after_a_snapshot_that_skips_blocks() {
+    void nothing_is_delivered_after_a_snapshot_that_skips_undelivered_blocks() {
         DeliveryCursor behind = cursor.copy();
         commit(1, 2, block());
         behind.advance(snapshot());

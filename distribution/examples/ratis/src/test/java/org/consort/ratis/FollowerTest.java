@@ -61,7 +61,7 @@ class FollowerTest {
     }
 
     @Test
-    void learns_the_voters_from_a_request_that_replaces_its_last_entries() throws Exception {
+    void adopts_new_voters_from_a_request_that_also_truncates_its_log() throws Exception {
         append(1, voters(1, 0, LEADER, SELF), command(1, 1)).get(20, TimeUnit.SECONDS);
 
         append(2, voters(2, 1, LEADER, SELF), voters(2, 2, LEADER, SELF, JOINER))
@@ -86,7 +86,7 @@ class FollowerTest {
     }
 
     @Test
-    void replaces_its_first_entry_after_a_heartbeat_of_the_next_leader() throws Exception {
+    void overwrites_an_uncommitted_first_entry_even_after_the_next_leaders_heartbeat() throws Exception {
         append(1, voters(1, 0, LEADER, SELF)).get(20, TimeUnit.SECONDS);
         append(2).get(20, TimeUnit.SECONDS);
 
@@ -96,7 +96,7 @@ class FollowerTest {
     }
 
     @Test
-    void shuts_down_after_its_files_were_deleted() throws Exception {
+    void fails_and_shuts_down_when_its_log_files_are_deleted() throws Exception {
         append(1, voters(1, 0, LEADER, SELF)).get(20, TimeUnit.SECONDS);
         FileTrees.delete(directory);
 

@@ -26,7 +26,7 @@ class PlantedBugTest {
     private Path folder;
 
     @Test
-    void delivery_before_commit() throws Exception {
+    void contract_detects_delivery_before_commit() throws Exception {
         String found = violation(
                 "RatisProtocol",
                 "server.commits().drain();",
@@ -36,7 +36,7 @@ class PlantedBugTest {
     }
 
     @Test
-    void no_duplicate_filter() throws Exception {
+    void contract_detects_a_missing_duplicate_filter() throws Exception {
         String lookup = "Session origin = sessions.get(command.origin());";
         String found = violation(
                 "OrderingState",
@@ -96,7 +96,7 @@ class PlantedBugTest {
         }
 
         void breakLinks() {
-            blocks_that_are_sent_again_over_a_new_link_are_delivered_once();
+            blocks_resent_over_a_new_link_are_delivered_only_once();
         }
     }
 }

@@ -49,7 +49,7 @@ class RatisFaultsTest {
     }
 
     @Test
-    void a_busy_leader_removes_a_joiner_that_dies_before_it_votes() {
+    void a_busy_leader_removes_a_joiner_that_dies_before_it_becomes_a_voter() {
         ProtocolSim sim = start(3, FOREVER, 400);
         await(sim, () -> deliveries(sim, "a") > 0);
         sim.tap((from, to, frame) -> {

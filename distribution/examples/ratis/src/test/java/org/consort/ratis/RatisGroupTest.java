@@ -68,7 +68,7 @@ class RatisGroupTest {
     }
 
     @Test
-    void every_model_works() {
+    void every_model_works_on_ratis() {
         Group a = consort.group("a");
         Group b = consort.group("b");
         a.admin().changeStack(RATIS).join();

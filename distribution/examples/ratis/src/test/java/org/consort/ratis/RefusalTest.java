@@ -59,7 +59,7 @@ class RefusalTest {
     }
 
     @Test
-    void a_durable_log() {
+    void switch_to_ratis_is_refused_for_a_durable_group() {
         Group a = node("a", ratis).join(GROUP.protocol("quorum").with("quorum.storage", "durable"));
 
         assertRefused(a, RATIS, "this stack would delete it");
@@ -67,12 +67,12 @@ class RefusalTest {
     }
 
     @Test
-    void the_policy_last_survivor() {
+    void switch_to_ratis_is_refused_with_the_last_survivor_policy() {
         assertRefused(node("a", ratis).join(GROUP.with("policy", "last-survivor")), RATIS, "policy last-survivor");
     }
 
     @Test
-    void a_member_without_the_module() {
+    void switch_to_ratis_is_refused_if_a_member_lacks_the_module() {
         Group a = node("a", ratis).join(GROUP);
         node("b").join(seeded(a)).joined().join();
 
@@ -80,7 +80,7 @@ class RefusalTest {
     }
 
     @Test
-    void an_unwritable_directory_at_a_member() throws IOException {
+    void switch_to_ratis_is_refused_while_a_members_data_directory_is_unwritable() throws IOException {
         Group a = node("a", ratis).join(GROUP);
         node("b", ratis).join(seeded(a)).joined().join();
         Files.createFile(folder.resolve("b"));
@@ -91,7 +91,7 @@ class RefusalTest {
     }
 
     @Test
-    void an_unwritable_directory_at_a_joiner() throws Exception {
+    void joiner_with_an_unwritable_data_directory_is_not_admitted_and_reports_why() throws Exception {
         Group a = node("a", ratis).join(GROUP.protocol("ratis"));
         Files.createFile(folder.resolve("b"));
         Group b = node("b", ratis).join(seeded(a));
@@ -103,7 +103,7 @@ class RefusalTest {
 
     @Test
     @Tag("full")
-    void a_change_that_is_forced_onto_an_unwritable_directory_is_undone_and_keeps_a_large_state() throws Exception {
+    void forced_switch_with_an_unwritable_directory_is_undone_and_keeps_a_large_state() throws Exception {
         Files.createFile(folder.resolve("b"));
         Group b = node("b", ratis).join(GROUP, new DatabaseFactory());
         b.joined().join();

@@ -51,7 +51,7 @@ class CommandTest {
         agree propose x 0.5 | g/agreements/x/propose {"value":0.5}
         agree propose x a=3 | g/agreements/x/propose {"value":{"a":3}}
         """)
-    void words_become_a_request(String line, String expected) {
+    void command_line_is_translated_to_request_path_and_body(String line, String expected) {
         assertEquals(expected, request(line));
     }
 
@@ -67,13 +67,13 @@ class CommandTest {
         agree propose x much | must be a number, not 'much'
         db tables --wait 5 | such as 500ms, 30s, 10m
         """)
-    void invalid_words_are_explained(String line, String expected) {
+    void invalid_command_lines_fail_with_an_explanation(String line, String expected) {
         CommandException failure = assertThrows(CommandException.class, () -> request(line));
         assertTrue(failure.toString().contains(expected), failure::toString);
     }
 
     @Test
-    void a_printed_text_keeps_its_lines() {
+    void printed_text_field_keeps_line_breaks_and_tabs() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
         new ResponseTable("= text|base64")

@@ -42,7 +42,7 @@ class ExtensionsTest {
     }
 
     @Test
-    void a_command_and_its_route_exist_while_the_extension_does() throws IOException {
+    void command_and_route_exist_only_while_their_extension_is_registered() throws IOException {
         Extension extension = offer("one", "greet", "/v1/greeting");
 
         node.addExtension(extension);
@@ -57,7 +57,7 @@ class ExtensionsTest {
     }
 
     @Test
-    void a_command_with_steps_of_its_own_is_not_described_to_clients() throws IOException {
+    void command_with_custom_steps_is_not_listed_to_remote_clients() throws IOException {
         Offer extension = offer("one", "greet", "/v1/greeting");
         extension.commands().get(0).before(arguments -> {});
 
@@ -68,7 +68,7 @@ class ExtensionsTest {
     }
 
     @Test
-    void a_route_is_for_operators_unless_it_says_otherwise() {
+    void route_requires_the_operator_role_by_default() {
         assertEquals(
                 Role.OPERATE,
                 offer("one", "greet", "/v1/greeting").routes().get(0).role());
@@ -88,7 +88,7 @@ class ExtensionsTest {
             two | other  | /v1/server              | overlaps GET /v1/server of the core
             two | other  | /health/ready           | a path that begins with /v1/
             """)
-    void an_extension_that_clashes_is_refused_as_a_whole(String name, String verb, String path, String reason) {
+    void conflicting_or_invalid_extension_is_refused_completely(String name, String verb, String path, String reason) {
         node.addExtension(offer("one", "greet", "/v1/greeting"));
         int routes = node.extensions().routes().all().size();
         int commands = node.extensions().commands().all().size();
@@ -106,7 +106,7 @@ class ExtensionsTest {
     }
 
     @Test
-    void an_extension_that_throws_is_refused_and_does_not_disturb_the_others() throws IOException {
+    void extension_that_throws_is_refused_without_affecting_other_extensions() throws IOException {
         node.addExtension(new Offer(null, List.of(), List.of()));
         node.addExtension(new Extension() {
             @Override
@@ -135,7 +135,7 @@ class ExtensionsTest {
     }
 
     @Test
-    void a_refused_extension_is_used_when_the_other_one_has_gone() {
+    void refused_extension_is_accepted_once_the_conflicting_extension_is_removed() {
         Extension first = offer("one", "greet", "/v1/greeting");
         node.addExtension(first);
         node.addExtension(offer("two", "greet", "/v1/greeting"));

@@ -27,7 +27,7 @@ class RequestTest {
     }
 
     @Test
-    void a_path_is_found_with_what_its_braces_stand_for() {
+    void route_lookup_returns_the_values_of_path_variables() {
         Routes.Found found = routes.find("GET", "/v1/groups/orders/view");
         assertEquals("/v1/groups/{group}/view", found.route().path());
         assertEquals(Map.of("group", "orders"), found.variables());
@@ -35,14 +35,14 @@ class RequestTest {
     }
 
     @Test
-    void a_wrong_path_or_method_is_answered_with_a_known_one() {
+    void unknown_path_or_method_error_suggests_a_valid_alternative() {
         assertContains("closest match: /v1/groups", () -> routes.find("GET", "/v1/group"));
         assertContains("supports GET, not DELETE", () -> routes.find("DELETE", "/v1/groups"));
         assertContains("no resource at", () -> routes.find("GET", "/v1/groups//view"));
     }
 
     @Test
-    void a_parameter_is_bytes() {
+    void query_parameter_is_decoded_to_arbitrary_bytes() {
         Query query = new Query("key=a%00%fF+b&read=local", List.of("key", "read"));
         assertArrayEquals(
                 new byte[] {'a', 0, (byte) 0xff, ' ', 'b'}, query.bytes("key").orElseThrow());
@@ -50,7 +50,7 @@ class RequestTest {
     }
 
     @Test
-    void a_wrong_parameter_is_named() {
+    void invalid_query_parameters_are_rejected_with_an_explanation() {
         assertContains("closest match: 'limit'", () -> new Query("limt=1", List.of("from", "limit")));
         assertContains("is given more than once", () -> new Query("a=1&a=2", List.of("a")));
         assertContains("must be an integer", () -> new Query("a=x", List.of("a")).number("a"));
@@ -58,7 +58,7 @@ class RequestTest {
     }
 
     @Test
-    void a_wrong_field_is_named() {
+    void invalid_json_fields_are_rejected_with_an_explanation() {
         assertContains(
                 "closest match: 'text'", () -> new JsonFields("", json("{\"txet\":1}"), List.of("text", "base64")));
         assertContains(
@@ -87,12 +87,12 @@ class RequestTest {
                 "\u0000",
                 "{'a':1}"
             })
-    void what_is_no_object_of_json_is_refused(String text) {
+    void body_that_is_not_a_valid_json_object_is_rejected(String text) {
         assertContains("", () -> json(text));
     }
 
     @Test
-    void json_comes_back_as_it_was_written() {
+    void json_values_round_trip_and_nan_is_written_as_a_string() {
         Map<String, Object> value =
                 Map.of("a", List.of(1L, "\u00e4\"\n", true, Map.of()), "b", 1.5, "c", Long.MIN_VALUE);
         assertEquals(value, Json.readObject(Json.write(value)));

@@ -45,7 +45,7 @@ class AcceptedSocketsTest {
     }
 
     @Test
-    void the_acceptor_gets_time_to_end_before_it_is_interrupted() throws Exception {
+    void acceptor_is_given_time_to_finish_before_it_is_interrupted() throws Exception {
         List<String> steps = new ArrayList<>();
         var server = new org.eclipse.jetty.server.Server();
         ServerConnector connector = new ServerConnector(server, 1, 1) {

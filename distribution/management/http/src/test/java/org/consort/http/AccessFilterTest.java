@@ -111,7 +111,7 @@ class AccessFilterTest {
     }
 
     @Test
-    void pages_from_elsewhere_and_names_of_others_do_not_reach_the_groups() throws Exception {
+    void requests_with_a_foreign_origin_or_unknown_host_name_are_refused() throws Exception {
         AccessFilter filter = open(Map.of("names", "consort.example"));
         assertEquals(PASSED, ask(filter, "GET", Map.of("Host", "127.0.0.1:7880")));
         assertEquals(PASSED, ask(filter, "GET", Map.of("Host", "LocalHost")));
@@ -129,7 +129,7 @@ class AccessFilterTest {
     }
 
     @Test
-    void with_credentials_only_who_shows_a_token_gets_through() throws Exception {
+    void with_credentials_configured_only_requests_with_a_valid_token_pass() throws Exception {
         Path file = credentials("rw-------", "# who\nconsole = " + TOKEN + "\n");
         AccessFilter filter = open(Map.of("host", "0.0.0.0", "credentials", file.toString()));
         String basic = Base64.getEncoder().encodeToString(("any:" + TOKEN).getBytes(StandardCharsets.UTF_8));
@@ -145,7 +145,7 @@ class AccessFilterTest {
     }
 
     @Test
-    void a_change_of_the_file_applies_to_the_next_request() throws Exception {
+    void change_to_the_token_file_applies_to_the_next_request() throws Exception {
         Path file = credentials("rw-------", "ann = " + TOKEN);
         AccessFilter filter = open(Map.of("credentials", file.toString()));
         Map<String, String> old = Map.of("Host", "here", "Authorization", "Bearer " + TOKEN);
@@ -167,7 +167,7 @@ class AccessFilterTest {
     }
 
     @Test
-    void empty_credentials_do_not_switch_the_check_off() {
+    void empty_credentials_setting_is_refused_instead_of_disabling_authentication() {
         assertRefused("'credentials' is empty", Map.of("credentials", " "));
     }
 
@@ -204,7 +204,7 @@ class AccessFilterTest {
     }
 
     @Test
-    void where_none_is_asked_for_a_token_is_still_known_for_pages_that_want_one() throws Exception {
+    void token_identifies_the_user_even_when_no_credentials_are_required() throws Exception {
         AccessFilter filter = open(Map.of());
 
         assertEquals(PASSED, ask(filter, "POST", Map.of("Host", "localhost")));
@@ -215,7 +215,7 @@ class AccessFilterTest {
     }
 
     @Test
-    void probes_need_neither_a_token_nor_the_right_name_and_nothing_else_gets_past_by_them() throws Exception {
+    void only_exact_health_probe_paths_skip_the_token_and_host_checks() throws Exception {
         Path file = credentials("rw-------", "console = " + TOKEN);
         AccessFilter filter = open(Map.of("host", "0.0.0.0", "credentials", file.toString()));
 
@@ -226,13 +226,13 @@ class AccessFilterTest {
     }
 
     @Test
-    void an_address_that_others_reach_is_refused_without_credentials() throws Exception {
+    void listening_on_a_non_loopback_address_requires_credentials() throws Exception {
         assertRefused("Set 'credentials'", Map.of("host", "0.0.0.0"));
         assertEquals(Optional.empty(), HttpSettings.of(Map.of("host", "::1")).credentials());
     }
 
     @Test
-    void a_file_that_others_can_read_and_a_short_token_are_refused() throws Exception {
+    void world_readable_token_file_and_short_token_are_refused() throws Exception {
         Path open = credentials("rw-r--r--", "a = " + TOKEN);
         assertSays(
                 "chmod 600",
@@ -246,7 +246,7 @@ class AccessFilterTest {
     }
 
     @Test
-    void an_unknown_setting_is_refused_with_the_nearest_known_one() {
+    void unknown_or_invalid_setting_is_refused_with_a_hint() {
         assertRefused("'port'", Map.of("prot", "1"));
         assertRefused("whole number", Map.of("port", "many"));
     }

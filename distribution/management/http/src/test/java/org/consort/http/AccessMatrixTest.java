@@ -181,7 +181,7 @@ class AccessMatrixTest {
     }
 
     @Test
-    void every_operation_has_a_rule() throws IOException {
+    void every_openapi_operation_has_an_access_rule() throws IOException {
         Set<String> operations = new TreeSet<>();
         new YAMLMapper()
                 .readTree(Path.of("../../../docs/openapi.yaml").toFile())
@@ -234,7 +234,7 @@ class AccessMatrixTest {
                 "DELETE ~/memory/m",
                 "DELETE ~/services/s"
             })
-    void no_client_is_admitted_to_a_local_route(String request) throws InterruptedException {
+    void local_only_routes_refuse_every_http_client(String request) throws InterruptedException {
         for (Client client : Client.values()) {
             assertEquals(
                     Problem.FORBIDDEN,
@@ -244,7 +244,7 @@ class AccessMatrixTest {
     }
 
     @Test
-    void the_role_read_sees_no_data_in_the_inventory() throws InterruptedException {
+    void read_role_cannot_list_application_data_in_the_inventory() throws InterruptedException {
         List<String> lists = new ArrayList<>(Inventory.LISTS);
         NODE.extensions().lists().forEach(list -> lists.add(list.name()));
         for (String list : lists) {
@@ -262,7 +262,7 @@ class AccessMatrixTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"locks", "inventory/locks"})
-    void the_list_of_locks_reveals_no_keys_of_secret_tables(String path) throws InterruptedException {
+    void lock_list_shows_keys_of_secret_tables_only_to_operators(String path) throws InterruptedException {
         LockHandle lock = database()
                 .lock(LockRequest.shared("with-etcd-users", Key.of("hidden")))
                 .join();

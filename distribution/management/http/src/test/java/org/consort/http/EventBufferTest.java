@@ -67,7 +67,7 @@ class EventBufferTest {
     }
 
     @Test
-    void who_comes_back_reads_on_behind_what_it_saw() throws Exception {
+    void reconnecting_reader_resumes_after_the_last_event_it_saw() throws Exception {
         completeFrom(4);
         deliver(5, "five");
         deliver(6, "six");
@@ -84,7 +84,7 @@ class EventBufferTest {
     }
 
     @Test
-    void what_was_before_it_began_is_not_here() {
+    void reader_cannot_resume_from_before_the_buffer_started() {
         assertEquals(Optional.empty(), events.positionAfter(new Receipt(1, 9)));
         completeFrom(4);
         assertEquals(Optional.empty(), events.positionAfter(new Receipt(1, 3)));
@@ -92,7 +92,7 @@ class EventBufferTest {
     }
 
     @Test
-    void it_keeps_a_bounded_number_of_events_and_tells_a_slow_reader() throws Exception {
+    void buffer_drops_the_oldest_events_and_reports_the_gap_to_a_slow_reader() throws Exception {
         completeFrom(0);
         long begun = events.end();
         int most = EventBuffer.MOST_BYTES / (EventBuffer.EVENT_BYTES + 1);
@@ -105,7 +105,7 @@ class EventBufferTest {
     }
 
     @Test
-    void it_keeps_a_bounded_number_of_bytes() throws Exception {
+    void buffer_limits_the_total_size_of_its_events() throws Exception {
         completeFrom(0);
         String large = "x".repeat(EventBuffer.MOST_BYTES / 3);
         for (int i = 1; i <= 5; i++) {
@@ -115,7 +115,7 @@ class EventBufferTest {
     }
 
     @Test
-    void a_view_lists_who_joined_and_left() throws Exception {
+    void view_event_lists_the_members_that_joined_and_left() throws Exception {
         events.onView(view(1, 1, A));
         events.onView(view(1, 1, A));
         events.onView(view(2, 5, A, B));

@@ -79,14 +79,14 @@ class EventStreamTest {
 
     /** Else a client of a quiet group waits ten seconds for the headers. */
     @Test
-    void the_client_gets_headers_and_the_first_event_before_anything_happens() throws Exception {
+    void headers_and_begin_event_are_flushed_before_any_group_event_occurs() throws Exception {
         completeFrom(1);
         read(Optional.empty(), events::close);
         assertTrue(received.get(0).contains("\"begin\""), received::toString);
     }
 
     @Test
-    void a_client_that_has_read_everything_learns_that_this_node_was_out_of_the_group() throws Exception {
+    void caught_up_client_is_notified_of_the_gap_when_the_node_rejoins() throws Exception {
         completeFrom(1);
         read(
                 Optional.of(new Receipt(1, 1)),
@@ -107,7 +107,7 @@ class EventStreamTest {
     }
 
     @Test
-    void a_client_learns_of_each_gap_before_the_next_message_while_the_node_is_joining() throws Exception {
+    void while_the_node_joins_each_gap_is_reported_before_the_next_message() throws Exception {
         completeFrom(1);
         read(
                 Optional.of(new Receipt(1, 1)),
@@ -134,7 +134,7 @@ class EventStreamTest {
     }
 
     @Test
-    void a_client_that_was_too_slow_reads_on() throws Exception {
+    void slow_client_is_notified_of_the_gap_and_continues_with_later_events() throws Exception {
         completeFrom(1);
         read(
                 Optional.empty(),
@@ -149,7 +149,7 @@ class EventStreamTest {
     }
 
     @Test
-    void a_client_gets_the_messages_of_a_group_that_is_bootstrapped_again_while_it_reads() throws Exception {
+    void open_stream_delivers_messages_after_the_group_is_bootstrapped_again() throws Exception {
         View old = EventBufferTest.view(1, 1, A);
         events.onView(old);
         completeFrom(21);

@@ -69,7 +69,7 @@ class ExchangeTest {
     }
 
     @Test
-    void incomplete_requests_hold_back_only_large_requests_and_only_until_they_end() {
+    void incomplete_requests_block_only_large_requests_and_only_until_they_end() {
         Exchange slow = begin("POST");
         assertTrue(slow.hold(BodyMemory.FREE_BYTES));
         assertTrue(slow.hold(all.requestMemory.availablePermits()));
@@ -82,7 +82,7 @@ class ExchangeTest {
     }
 
     @Test
-    void a_change_is_never_reported_as_not_done_for_lack_of_memory_for_its_response() {
+    void write_whose_response_does_not_fit_in_memory_reports_an_unknown_outcome() {
         all.responseMemory.drainPermits();
 
         assertEquals(200, respond("DELETE", 100));

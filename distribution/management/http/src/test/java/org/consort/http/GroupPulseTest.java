@@ -32,7 +32,7 @@ class GroupPulseTest {
     }
 
     @Test
-    void all_who_watch_see_the_same_second() throws Exception {
+    void all_watchers_share_the_same_sample() throws Exception {
         GroupPulse pulse = new GroupPulse(group);
 
         GroupPulse.Sample first = pulse.next(0).orElseThrow();
@@ -59,7 +59,7 @@ class GroupPulseTest {
     }
 
     @Test
-    void nobody_waits_for_a_group_that_is_gone() throws Exception {
+    void waiting_for_a_sample_returns_empty_after_close() throws Exception {
         GroupPulse pulse = new GroupPulse(group);
         pulse.close();
 
@@ -67,7 +67,7 @@ class GroupPulseTest {
     }
 
     @Test
-    void the_history_lists_who_joined_and_left_and_resumes_after_an_event() {
+    void history_lists_joined_and_left_members_and_resumes_after_a_given_event() {
         history.onView(view(1, A));
         history.onView(view(1, A));
         history.onView(view(2, A, B));

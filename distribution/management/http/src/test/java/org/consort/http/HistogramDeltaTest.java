@@ -13,7 +13,7 @@ class HistogramDeltaTest {
     private final HistogramDelta latencies = new HistogramDelta();
 
     @Test
-    void only_what_came_since_the_last_look_counts() {
+    void percentiles_cover_only_values_added_since_the_last_call() {
         assertEquals(
                 Map.of(),
                 latencies.take(

@@ -19,7 +19,7 @@ class InitialTokenTest {
     private Path folder;
 
     @Test
-    void the_first_start_makes_a_token_that_only_its_owner_reads_and_the_next_keeps_it() throws Exception {
+    void first_start_creates_an_owner_only_token_file_and_later_starts_keep_it() throws Exception {
         Path file = folder.resolve("tokens");
 
         TokenFile tokens = TokenFile.read(InitialToken.in(file), "org.consort.http", error -> {});
@@ -35,13 +35,13 @@ class InitialTokenTest {
     }
 
     @Test
-    void no_two_nodes_have_the_same() throws Exception {
+    void generated_tokens_are_unique() throws Exception {
         assertFalse(Files.readString(InitialToken.in(folder.resolve("a")))
                 .equals(Files.readString(InitialToken.in(folder.resolve("b")))));
     }
 
     @Test
-    void a_place_that_is_not_there_is_named() {
+    void error_names_the_token_file_if_its_directory_is_missing() {
         Path file = folder.resolve("nowhere/tokens");
 
         assertTrue(assertThrows(IllegalArgumentException.class, () -> InitialToken.in(file))

@@ -40,7 +40,7 @@ class LockingConnectionFactoryTest {
 
     /** If this fails after an update of Jetty, the workaround may no longer be needed. */
     @Test
-    void jetty_alone_releases_it_twice() throws Exception {
+    void jetty_without_the_workaround_releases_the_buffer_twice() throws Exception {
         assertEquals(2, mostReleases(new HttpConnectionFactory()));
     }
 

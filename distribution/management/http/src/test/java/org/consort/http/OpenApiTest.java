@@ -106,12 +106,12 @@ class OpenApiTest {
     }
 
     @Test
-    void each_path_and_method_has_the_parameters_of_the_contract() {
+    void routes_and_their_query_parameters_match_the_openapi_contract() {
         assertEquals(promised("query"), known(Route::query));
     }
 
     @Test
-    void each_body_has_the_fields_of_the_contract() {
+    void request_body_fields_match_the_openapi_contract() {
         assertEquals(promised("fields"), known(Route::fields));
     }
 }

@@ -25,7 +25,7 @@ class StoppingTest {
     private final Exchanges exchanges = new Exchanges();
 
     @Test
-    void a_server_that_stops_reports_an_unknown_outcome_first() {
+    void stopping_server_answers_pending_requests_with_an_unknown_outcome() {
         exchanges.begin();
         CompletableFuture<Integer> status = request()
                 .inTime(new CompletableFuture<>())
@@ -40,7 +40,7 @@ class StoppingTest {
     }
 
     @Test
-    void the_outcome_stays_unknown_when_the_node_loses_the_group() {
+    void timeout_reports_an_unknown_outcome_even_after_the_group_is_removed() {
         ApiRequest request = request();
         node.removeGroup(new OpenGroup(request.group()));
 

@@ -66,7 +66,7 @@ class MetricCatalogueTest {
     }
 
     @Test
-    void the_gauges_of_an_extension_are_added_unless_they_fail_or_clash() {
+    void extension_gauges_are_exported_unless_they_throw_or_reuse_a_name() {
         single.services.addExtension(new Extension() {
             @Override
             public String name() {
@@ -107,7 +107,7 @@ class MetricCatalogueTest {
     }
 
     @Test
-    void a_change_of_the_protocol_keeps_the_series_and_counts_its_pause() throws Exception {
+    void protocol_change_is_counted_and_its_pause_is_recorded() throws Exception {
         Outcome<StackChangeResult> outcome = Outcome.of(single.group.admin().changeStack(ProtocolStack.of("ring")))
                 .get(60, TimeUnit.SECONDS);
         assertTrue(outcome instanceof Outcome.Done, outcome.toString());

@@ -65,7 +65,7 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void the_dashboard_asks_for_metrics_that_there_are() throws IOException {
+    void dashboard_queries_only_existing_metrics() throws IOException {
         List<String> queries = new ArrayList<>();
         try (JsonParser json = new JsonFactory()
                 .createParser(SHIPPED.resolve("grafana-dashboard.json").toFile())) {
@@ -81,7 +81,7 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void each_alert_asks_for_metrics_that_there_are_and_the_manual_has_its_remedy() throws IOException {
+    void each_alert_uses_existing_metrics_and_has_a_remedy_in_the_manual() throws IOException {
         String manual = Files.readString(MANUAL);
         assertKnown(named(manual));
         for (Map<?, ?> rule : alerts()) {

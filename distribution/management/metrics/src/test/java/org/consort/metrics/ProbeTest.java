@@ -56,7 +56,7 @@ class ProbeTest {
     }
 
     @Test
-    void a_group_that_is_configured_and_not_open_or_has_left_is_told() {
+    void readiness_fails_if_a_configured_group_was_left_or_is_not_open() {
         single.group.leave().join();
         assertEquals(List.of("group 'orders' is LEFT"), faults(Probe.READY));
         single.watched.groups().clear();
@@ -73,7 +73,7 @@ class ProbeTest {
                 "NOT_VOTING, false, the vote of this node in group 'orders' does not count",
                 "MODEL_DEGRADED, true, group 'orders' is ACTIVE with a warning"
             })
-    void a_condition_fails_the_probes_for_its_kind(Group.Condition.Kind kind, boolean isReady, String fault) {
+    void each_kind_of_condition_fails_the_expected_probes(Group.Condition.Kind kind, boolean isReady, String fault) {
         Group.Status status =
                 single.group.status().withState(Group.State.ACTIVE, List.of(new Group.Condition(kind, "planted")));
         InvocationHandler withCondition = (self, method, arguments) ->
@@ -86,7 +86,7 @@ class ProbeTest {
     }
 
     @Test
-    void probes_have_answers_while_a_groups_thread_is_stuck_and_say_so() {
+    void stuck_group_thread_fails_liveness_without_blocking_the_probes() {
         CountDownLatch stuck = new CountDownLatch(1);
         CountDownLatch free = new CountDownLatch(1);
         Control control = single.group.get(Control.class);
@@ -114,7 +114,7 @@ class ProbeTest {
 
     @Test
     @Tag("full")
-    void an_answer_comes_in_time_even_if_a_question_never_ends() {
+    void watchdog_times_out_on_a_hanging_query_and_recovers_afterwards() {
         CountDownLatch never = new CountDownLatch(1);
         for (int i = 0; i < 2; i++) {
             assertTrue(single.watchdog.ask(() -> await(never)).isEmpty());

@@ -47,7 +47,7 @@ class InventoryTest {
     }
 
     @Test
-    void lists_leaders_holders_and_those_who_wait() throws Exception {
+    void lists_election_leaders_and_candidates_and_lock_holders_and_waiters() throws Exception {
         LeaderElection.of(consort.group("b"), "billing").run(lease -> {});
         await("elections", "[{name=billing, candidates=[], leader=b}]");
         LeaderElection.of(consort.group("c"), "billing").run(lease -> {});
@@ -63,7 +63,7 @@ class InventoryTest {
     }
 
     @Test
-    void searches_and_pages_queues_whose_names_begin_alike() {
+    void queues_with_a_common_name_prefix_are_listed_searched_and_paged() {
         assertEquals("[]", items("queues"));
         for (String name : List.of("mail2", "mail", "other", "mail", "Mail-ü")) {
             WorkQueue.of(consort.group("a"), name, String.class).add("item");
@@ -102,7 +102,7 @@ class InventoryTest {
     }
 
     @Test
-    void an_agreement_shows_its_number_or_the_size_of_its_map() throws Exception {
+    void agreement_is_listed_with_its_numeric_value_or_the_size_of_its_map() throws Exception {
         Equilibrium equilibrium = consort.group("a").get(Equilibrium.class);
         equilibrium.open("clock", new Midpoint(0.1)).join();
         equilibrium.open("load", new Average(0.1)).join();
@@ -118,7 +118,7 @@ class InventoryTest {
     }
 
     @Test
-    void a_blocked_node_lists_the_readable_maps_and_the_regions_but_names_no_leader() {
+    void blocked_node_lists_readable_maps_and_regions_but_refuses_to_list_elections() {
         for (String name : List.of("prices", "secret")) {
             DistributedMap.of(consort.group("a"), name, String.class, String.class)
                     .put("tea", "2");

@@ -18,7 +18,7 @@ class SequencerNodesTest {
     private static final int SEEDS = Seeds.scaled(15);
 
     @Test
-    void nodes_change_their_settings_while_all_else_goes_wrong() {
+    void protocol_settings_change_safely_under_random_faults() {
         ClusterSim.Plan plan = new ClusterSim.Plan(new SequencerFactory(), List.of(), Map.of());
         for (long seed = 1; seed <= SEEDS; seed++) {
             ClusterSim.run(plan, schedule(seed)).orThrow("mvn test -Dtest=SequencerNodesTest");

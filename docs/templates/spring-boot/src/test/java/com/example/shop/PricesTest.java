@@ -22,7 +22,7 @@ class PricesTest {
     @ActiveProfiles("other")
     class AnotherContext {
         @Test
-        void has_its_own_group(@Autowired Prices prices) {
+        void second_application_context_has_its_own_group(@Autowired Prices prices) {
             prices.set("coffee", 300);
             assertEquals(Map.of("coffee", 300L), prices.all());
         }

@@ -38,7 +38,7 @@ class UnixContractTest extends TransportContract {
     }
 
     @Test
-    void a_socket_is_replaced_only_if_nobody_listens_there() {
+    void socket_file_is_replaced_only_if_no_process_listens_on_it() {
         Transport first = bed().transport();
         assertThrows(UncheckedIOException.class, () -> open(first.address()));
         first.close();
@@ -46,7 +46,7 @@ class UnixContractTest extends TransportContract {
     }
 
     @Test
-    void another_file_is_never_replaced() throws IOException {
+    void regular_file_at_the_socket_path_is_not_replaced() throws IOException {
         Path file = Files.writeString(folder.resolve("notes"), "kept");
         assertThrows(UncheckedIOException.class, () -> open(file.toString()));
         assertEquals("kept", Files.readString(file));

@@ -62,7 +62,7 @@ class CrashReporterTest {
      * A service manager starts the node again at once. The reporter must hold neither its port nor its data directory.
      */
     @Test
-    void a_reporter_that_reaches_nobody_does_not_keep_its_node_from_starting() throws Exception {
+    void crash_reporter_that_cannot_reach_any_member_does_not_block_its_nodes_restart() throws Exception {
         try (MultiHostGroup group = new MultiHostGroup(2, name -> List.of("-Dconsort.data=" + data.resolve(name)))) {
             group.resize(2);
             ProcessHandle reporter =

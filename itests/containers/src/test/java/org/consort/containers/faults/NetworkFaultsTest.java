@@ -63,7 +63,8 @@ class NetworkFaultsTest {
     @ParameterizedTest
     @CsvSource({"0, 1, MACHINE", "50, 1, PROCESS", "150, 2, MACHINE", "400, 3, PROCESS", "1000, 4, MACHINE"})
     @Tag("soak")
-    void an_even_split_heals_although_a_member_fails_meanwhile(int millis, int failing, Failure what) throws Exception {
+    void even_partition_heals_although_a_member_fails_during_the_recovery(int millis, int failing, Failure what)
+            throws Exception {
         MultiHostGroup group = groupOf(4);
         group.network.moveToOtherSwitch(3);
         group.network.moveToOtherSwitch(4);
@@ -76,7 +77,7 @@ class NetworkFaultsTest {
     }
 
     @Test
-    void a_group_continues_after_its_switch_restarts() throws Exception {
+    void group_continues_after_its_network_switch_restarts() throws Exception {
         MultiHostGroup group = groupOf(3);
 
         restartSwitch(group);
@@ -87,8 +88,8 @@ class NetworkFaultsTest {
     @ParameterizedTest
     @CsvSource({"0, 3, MACHINE", "50, 1, PROCESS", "150, 2, MACHINE", "1000, 1, MACHINE"})
     @Tag("soak")
-    void a_group_continues_after_its_switch_restarts_although_a_member_fails_then(int millis, int failing, Failure what)
-            throws Exception {
+    void group_continues_if_a_member_fails_right_after_its_network_switch_restarts(
+            int millis, int failing, Failure what) throws Exception {
         MultiHostGroup group = groupOf(3);
 
         restartSwitch(group);
@@ -123,7 +124,7 @@ class NetworkFaultsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_firewall_that_resets_connections_makes_no_second_history(boolean bothDirections) throws Exception {
+    void firewall_that_resets_connections_does_not_cause_a_split_brain(boolean bothDirections) throws Exception {
         MultiHostGroup group = groupOf(3);
         group.network.rejectConnectionsTo(1);
         if (bothDirections) {
@@ -156,7 +157,7 @@ class NetworkFaultsTest {
     }
 
     @Test
-    void nothing_is_lost_when_a_fifth_of_all_packets_is() throws Exception {
+    void no_acknowledged_write_is_lost_with_20_percent_packet_loss() throws Exception {
         MultiHostGroup group = groupOf(3);
         for (int host = 1; host <= 3; host++) {
             group.network.dropPackets(host, 20);
@@ -172,7 +173,7 @@ class NetworkFaultsTest {
 
     /** Each new link once carried a few heartbeats. So the oldest member kept coordinating, and was admitted again. */
     @Test
-    void the_oldest_member_stays_out_while_its_large_packets_are_dropped() throws Exception {
+    void oldest_member_stays_excluded_while_its_large_packets_are_dropped() throws Exception {
         MultiHostGroup group = groupOf(3);
         int oldest = Integer.parseInt(group.member(1).ask("oldest").substring(1));
         List<Integer> others = IntStream.rangeClosed(1, 3)
@@ -205,7 +206,7 @@ class NetworkFaultsTest {
 
     /** Two of the members reach each other, and one of them can't pass on to the other what the third writes. */
     @Test
-    void a_path_that_drops_only_large_packets_stops_nobody_else() throws Exception {
+    void path_that_drops_only_large_packets_does_not_block_writes_at_the_third_member() throws Exception {
         MultiHostGroup group = groupOf(3);
         group.network.dropLargePackets(1, 3, 1000);
         group.network.dropLargePackets(3, 1, 1000);
@@ -219,7 +220,7 @@ class NetworkFaultsTest {
     }
 
     @Test
-    void two_of_three_machines_that_lose_power_come_back_to_the_state_of_the_third() throws Exception {
+    void two_of_three_machines_that_lose_power_rejoin_with_the_state_of_the_third() throws Exception {
         MultiHostGroup group = groupOf(3);
         for (int host = 1; host <= 3; host++) {
             group.member(host).ask("stop writing");

@@ -23,7 +23,7 @@ class CommandReferenceTest {
     }
 
     @Test
-    void no_extension_may_use_the_name_of_a_command_of_the_launcher() {
+    void launcher_command_names_are_reserved_and_unavailable_to_extensions() {
         Help.COMMANDS.forEach(entry -> assertTrue(Extensions.RESERVED_VERBS.contains(Help.name(entry)), entry));
     }
 

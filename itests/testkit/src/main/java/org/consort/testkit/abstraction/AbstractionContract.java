@@ -65,7 +65,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void what_users_get_is_of_the_type_that_the_factory_says() {
+    protected void api_object_has_the_type_that_the_factory_declares() {
         Object api = new TestedModel(factory(), settings()).api();
         assertNotNull(api);
         assertTrue(
@@ -74,7 +74,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void what_users_get_is_there_before_the_first_incarnation_and_the_same_after_the_last() {
+    protected void api_object_is_the_same_before_during_and_after_every_incarnation() {
         TestedModel model = new TestedModel(factory(), settings());
         Object api = model.api();
         for (int i = 0; i < 3; i++) {
@@ -86,7 +86,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void a_later_incarnation_begins_in_the_state_before_any_entry() {
+    protected void later_incarnation_starts_from_the_initial_state() {
         TestedModel model = new TestedModel(factory(), settings());
         register(model.api(), effect -> {});
         feed(model.begin(), log(12), 0);
@@ -100,7 +100,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void a_later_incarnation_adopts_a_state_as_the_first_does() throws IOException {
+    protected void later_incarnation_restores_a_snapshot_like_the_first_incarnation() throws IOException {
         TestedModel model = model();
         feed(model, log(13), 0);
         model.end();
@@ -110,7 +110,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void handover_is_tested_if_it_is_supported() {
+    protected void suite_extends_handover_contract_exactly_if_the_model_supports_handover() {
         assertEquals(
                 model().machine().supportsHandover(),
                 this instanceof HandoverContract,
@@ -118,7 +118,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void what_an_incarnation_left_under_way_does_not_reach_the_next() {
+    protected void pending_work_of_an_ended_incarnation_does_not_affect_the_next_incarnation() {
         TestedModel model = model();
         List<ByteBuffer> log = log(15);
         model.machine().viewChanged(TestedModel.VIEW);
@@ -132,7 +132,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void what_users_registered_is_in_force_in_each_incarnation_from_its_first_entry_on() throws IOException {
+    protected void registered_listeners_are_notified_from_the_first_entry_of_each_incarnation() throws IOException {
         List<String> heard = new ArrayList<>();
         TestedModel model = new TestedModel(factory(), settings());
         assumeTrue(register(model.api(), heard::add), "users of this model register nothing");
@@ -160,7 +160,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void who_asks_is_answered_before_the_first_incarnation_between_incarnations_and_when_one_ends() {
+    protected void requests_complete_when_there_is_no_incarnation_or_the_incarnation_ends() {
         TestedModel model = new TestedModel(factory(), settings());
         register(model.api(), effect -> {});
         Optional<CompletableFuture<?>> before = ask(model.api());
@@ -177,7 +177,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void the_same_entries_give_the_same_state() {
+    protected void same_entries_produce_the_same_state() {
         for (long seed = 1; seed <= 10; seed++) {
             TestedModel one = modelWithEntries(seed, ENTRIES);
             TestedModel two = modelWithEntries(seed, ENTRIES);
@@ -186,7 +186,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void restore_and_the_rest_of_the_log_equal_replay_from_any_index() throws IOException {
+    protected void restoring_any_snapshot_and_applying_the_remaining_log_equals_a_full_replay() throws IOException {
         for (int at = 0; at <= ENTRIES; at += 7) {
             List<ByteBuffer> log = log(3);
             TestedModel sponsor = modelWithEntries(3, at);
@@ -198,7 +198,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void a_restored_machine_gives_the_snapshot_that_it_got() throws IOException {
+    protected void snapshot_of_a_restored_machine_equals_the_restored_snapshot() throws IOException {
         byte[] state = modelWithEntries(4, ENTRIES).state();
         TestedModel joiner = model();
         joiner.restore(state);
@@ -206,7 +206,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void restore_replaces_whatever_was_there() throws IOException {
+    protected void restore_replaces_all_previous_state() throws IOException {
         byte[] state = modelWithEntries(5, 40).state();
         TestedModel other = modelWithEntries(6, ENTRIES);
         other.restore(state);
@@ -214,7 +214,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void a_snapshot_stays_as_it_is_while_the_log_moves_on() {
+    protected void snapshot_is_unaffected_by_entries_applied_after_it_was_taken() {
         List<ByteBuffer> log = log(7);
         TestedModel model = modelWithEntries(7, 30);
         byte[] before = model.state();
@@ -224,7 +224,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void what_was_borrowed_is_not_kept() {
+    protected void machine_does_not_keep_borrowed_buffers() {
         // Every slab was overwritten after its call: a machine that kept one shows it in its state, or was caught.
         TestedModel model = modelWithEntries(8, ENTRIES);
         model.inspect();
@@ -235,7 +235,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void a_snapshot_cut_short_is_refused() {
+    protected void truncated_snapshot_is_rejected() {
         byte[] state = modelWithEntries(9, ENTRIES).state();
         for (int length = 0; length < state.length; length += Math.max(1, state.length / 97)) {
             assertTrue(refuses(Arrays.copyOf(state, length)), "accepted " + length + " of " + state.length + " bytes");
@@ -243,7 +243,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void hostile_snapshot_bytes_are_refused_or_survived_without_much_memory() {
+    protected void corrupt_snapshot_is_rejected_or_tolerated_without_exhausting_memory() {
         byte[] state = modelWithEntries(10, ENTRIES).state();
         SeededRandom random = new SeededRandom(10);
         for (int i = 0; i < 300; i++) {
@@ -256,7 +256,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void views_of_any_size_are_taken() {
+    protected void machine_accepts_views_of_any_size() {
         TestedModel model = modelWithEntries(11, 10);
         for (int i = 1; i <= 7; i++) {
             model.machine().viewChanged(TestedModel.view(1 + i, 100 + i, i));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 public abstract class HandoverContract extends AbstractionContract {
 
     @Test
-    protected void a_state_that_is_taken_over_equals_one_that_is_restored() {
+    protected void state_after_a_handover_equals_the_state_of_an_uninterrupted_machine() {
         for (int at = 0; at <= ENTRIES; at += 17) {
             TestedModel model = modelWithEntries(19, at);
             byte[] state = model.state();
@@ -32,7 +32,7 @@ public abstract class HandoverContract extends AbstractionContract {
     }
 
     @Test
-    protected void a_snapshot_for_a_handover_can_be_written_after_its_machine_has_stopped() {
+    protected void handover_snapshot_can_be_written_after_its_machine_has_stopped() {
         TestedModel model = modelWithEntries(20, ENTRIES);
         byte[] state = model.state();
         Snapshot snapshot = model.machine().snapshot();
@@ -44,7 +44,7 @@ public abstract class HandoverContract extends AbstractionContract {
     }
 
     @Test
-    protected void listeners_miss_nothing_across_a_handover() {
+    protected void listeners_miss_no_notification_across_a_handover() {
         List<String> heard = new ArrayList<>();
         List<String> expected = new ArrayList<>();
         TestedModel model = new TestedModel(factory(), settings());

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.TestInstance;
 abstract class MachineClauses extends ProtocolSuite {
 
     @Test
-    protected void a_group_of_any_size_delivers_what_all_submit() {
+    protected void every_member_delivers_all_submissions_in_groups_of_any_size() {
         for (int members = 1; members <= 7; members++) {
             SimResult result = pass(Schedule.quiet(members, members));
             for (int i = 0; i < members; i++) {
@@ -48,7 +48,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void every_level_reaches_everybody_when_nothing_fails() {
+    protected void messages_of_every_delivery_level_reach_all_members_without_faults() {
         ProtocolSim sim = started(silent(1, 4));
         run(sim, 20);
         List<SubmissionTag> tags = new ArrayList<>();
@@ -65,7 +65,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void a_lone_message_in_an_idle_group_is_delivered_without_waiting_for_traffic() {
+    protected void single_message_in_an_idle_group_is_delivered_without_waiting_for_more_traffic() {
         for (String sender : List.of("a", "b", "c")) {
             ProtocolSim sim = started(silent(2, 3));
             run(sim, 500);
@@ -81,7 +81,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void the_same_schedule_gives_the_same_run() {
+    protected void same_schedule_produces_the_same_run() {
         skipInRealTime("runs can't be repeated");
         SimResult first = pass(Schedule.quiet(5, 5));
         SimResult second = pass(Schedule.quiet(5, 5));
@@ -90,7 +90,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void a_full_window_is_said_in_time_and_opens_again() {
+    protected void send_window_fills_up_when_no_other_member_responds() {
         LoneMachine lone = new LoneMachine(factory(), 2);
         int accepted = 0;
         while (lone.machine().canSubmit() && accepted < 100_000) {
@@ -105,7 +105,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void pending_blocks_of_the_handover_come_before_anything_submitted_later() {
+    protected void blocks_handed_over_from_the_previous_epoch_are_delivered_before_new_submissions() {
         LoneMachine lone = new LoneMachine(factory(), 1, Collections.nCopies(3, Delivery.ATOMIC));
         lone.submit(10, Delivery.ATOMIC);
         lone.runUntilDelivered(4);
@@ -116,7 +116,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void stop_hands_undelivered_blocks_over_oldest_first_and_held_once_for_the_caller() {
+    protected void stop_returns_undelivered_blocks_oldest_first_with_one_reference_each() {
         LoneMachine lone = new LoneMachine(factory(), 2);
         for (int i = 0; i < 3; i++) {
             lone.submit(50, Delivery.ATOMIC);
@@ -131,7 +131,7 @@ abstract class MachineClauses extends ProtocolSuite {
 
     /** Without it, every stall would be accepted. */
     @Test
-    protected void who_votes_is_in_the_statistics_if_that_tells_who_may_stand_still() {
+    protected void statistics_list_the_voters_if_the_survival_policy_depends_on_them() {
         if (survival() instanceof ByVotes votes) {
             LoneMachine lone = new LoneMachine(factory(), 1);
             String key = votes.type() + ".voters";
@@ -142,7 +142,7 @@ abstract class MachineClauses extends ProtocolSuite {
 
     /** The others drop blocks after the end of the epoch, so these must be carried over to the next one. */
     @Test
-    protected void what_is_behind_the_end_of_the_epoch_is_handed_over() {
+    protected void blocks_after_the_end_of_the_epoch_are_handed_over_instead_of_delivered() {
         LoneMachine lone =
                 new LoneMachine(factory(), 1, List.of(Delivery.ATOMIC, Delivery.BEST_EFFORT, Delivery.ATOMIC), 1);
         lone.runUntilDelivered(1);
@@ -157,7 +157,7 @@ abstract class MachineClauses extends ProtocolSuite {
 
     /** The next epoch's machine relies on it. */
     @Test
-    protected void a_broadcast_block_is_delivered_at_its_origin_before_it_can_be_handed_over() {
+    protected void best_effort_block_is_delivered_at_its_origin_before_it_can_be_handed_over() {
         LoneMachine lone = new LoneMachine(factory(), 2);
         lone.submit(50, Delivery.BEST_EFFORT);
         lone.machine().stop().forEach(block -> block.slab().release());
@@ -166,7 +166,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void a_broadcast_block_that_was_handed_over_is_not_delivered_at_its_origin_again() {
+    protected void handed_over_best_effort_block_is_not_delivered_again_at_its_origin() {
         LoneMachine lone = new LoneMachine(factory(), 1, List.of(Delivery.BEST_EFFORT, Delivery.ATOMIC));
         lone.runUntilDelivered(1);
         lone.run(500);
@@ -176,7 +176,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void after_stop_nothing_more_is_delivered() {
+    protected void nothing_is_delivered_after_stop() {
         LoneMachine lone = new LoneMachine(factory(), 1);
         lone.submit(10, Delivery.ATOMIC);
         lone.runUntilDelivered(1);
@@ -187,7 +187,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void random_bytes_are_refused_and_harm_nothing() {
+    protected void frames_of_random_bytes_are_rejected_without_disrupting_the_group() {
         SeededRandom random = new SeededRandom(11);
         ProtocolSim sim = started(Schedule.quiet(6, 3));
         for (int i = 0; i < 400; i++) {
@@ -202,7 +202,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void frames_cut_short_are_refused_and_harm_nothing() {
+    protected void truncated_frames_are_rejected_without_disrupting_the_group() {
         SeededRandom random = new SeededRandom(12);
         ProtocolSim sim = started(Schedule.quiet(7, 3));
         sim.tap((from, to, frame) -> {
@@ -216,7 +216,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void a_frame_of_nothing_is_a_bad_frame() {
+    protected void empty_frame_is_rejected_as_malformed() {
         LoneMachine lone = new LoneMachine(factory(), 2);
         boolean refused = false;
         try {
@@ -229,7 +229,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void statistics_have_names_and_values() {
+    protected void statistics_are_not_empty() {
         LoneMachine lone = new LoneMachine(factory(), 1);
         Statistics statistics = lone.machine().statistics();
         assertFalse(statistics.names().isEmpty());
@@ -237,7 +237,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void unknown_settings_are_refused_by_name() {
+    protected void unknown_setting_is_rejected_with_a_message_that_names_it() {
         Settings wrong = new Settings("protocol", Map.of("no.such.setting", "1"));
         String message = "";
         try {

@@ -29,7 +29,7 @@ abstract class MembershipClauses extends MachineClauses {
     private static final long FOREVER = 1_000_000;
 
     @Test
-    protected void a_joiner_gets_the_next_ordinal_and_stands_last() {
+    protected void joiner_gets_the_next_ordinal_and_is_last_in_the_view() {
         SimResult result = pass(Schedule.quiet(1, 3).faults(at(100, new Fault.Join("d"))));
         View view = lastView(result, "a").orElseThrow();
         assertEquals(4, view.size());
@@ -41,7 +41,7 @@ abstract class MembershipClauses extends MachineClauses {
 
     /** A view that has been installed for long ends like any other. Monitoring would report each stall. */
     @Test
-    protected void a_join_to_a_quiet_group_is_no_stall() {
+    protected void join_to_an_idle_group_is_not_reported_as_a_stall() {
         ProtocolSim sim = started(silent(1, 3));
         run(sim, 5_000);
         sim.inject(new Fault.Join("d"));
@@ -53,7 +53,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void a_member_that_leaves_is_told_and_its_blocks_come_first() {
+    protected void leaving_member_is_notified_and_its_pending_blocks_are_delivered_first() {
         for (String leaver : List.of("a", "b", "c")) {
             ProtocolSim sim = started(silent(2, 3));
             run(sim, 50);
@@ -70,7 +70,7 @@ abstract class MembershipClauses extends MachineClauses {
 
     /** Its last message may be lost with its links, and without it the other can't tell a leave from a partition. */
     @Test
-    protected void one_that_leaves_a_group_of_two_is_sure_that_the_other_goes_on() {
+    protected void remaining_member_continues_alone_when_one_of_two_members_leaves() {
         for (String leaver : List.of("a", "b")) {
             for (int seed = 40; seed < (isRealTime() ? 42 : 50); seed++) {
                 SimResult result = pass(Schedule.quiet(seed, 2).faults(at(100, new Fault.Leave(leaver))));
@@ -81,7 +81,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void the_group_goes_on_when_any_member_dies() {
+    protected void group_continues_when_any_one_member_crashes() {
         for (String victim : List.of("a", "b", "c", "d")) {
             for (boolean evident : new boolean[] {true, false}) {
                 SimResult result = pass(Schedule.quiet(3, 4).faults(at(150, new Fault.Crash(victim, evident, -1))));
@@ -92,7 +92,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void evidence_of_a_crash_needs_no_timeout() {
+    protected void member_with_crash_evidence_is_excluded_without_waiting_for_a_timeout() {
         skipInRealTime("time limits depend on the machine");
         ProtocolSim sim = started(Schedule.quiet(4, 3));
         run(sim, 100);
@@ -103,7 +103,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void crashes_one_by_one_leave_the_fewest_survivors_serving() {
+    protected void group_keeps_serving_through_successive_crashes_down_to_its_minimum_size() {
         for (List<String> order : List.of(List.of("a", "b", "c", "d"), List.of("e", "d", "c", "b"))) {
             ProtocolSim sim = started(Schedule.quiet(5, 5).load(new Schedule.Load(3_000, 20_000, 100, 1)));
             String survivor = order.contains("e") ? "a" : "e";
@@ -139,7 +139,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void blocks_that_are_sent_again_over_a_new_link_are_delivered_once() {
+    protected void blocks_resent_over_a_new_link_are_delivered_only_once() {
         ProtocolSim sim = started(Schedule.quiet(15, 3).load(new Schedule.Load(FOREVER, 5_000, 100, 1)));
         expectWithin(sim, 200, "deliveries", () -> deliveries(sim, "a") > 10);
         for (int i = 0; i < 12; i++) {
@@ -153,7 +153,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void a_minority_stalls_says_whom_it_waits_for_and_delivers_nothing() {
+    protected void minority_side_of_a_partition_reports_a_stall_and_delivers_nothing() {
         ProtocolSim sim = started(Schedule.quiet(6, 5).load(new Schedule.Load(4_000, 20_000, 100, 1)));
         run(sim, 200);
         sim.inject(new Fault.Split(Set.of("a", "b"), FOREVER));
@@ -171,7 +171,7 @@ abstract class MembershipClauses extends MachineClauses {
      * members.
      */
     @Test
-    protected void a_partition_that_heals_leaves_no_view_of_a_few() {
+    protected void healing_partition_does_not_shrink_the_view_to_a_minority() {
         for (int seed = 1; seed <= (isRealTime() ? 1 : Seeds.scaled(10)); seed++) {
             pass(Schedule.quiet(seed, 4)
                     .load(new Schedule.Load(9_000, 20_000, 100, 1))
@@ -185,7 +185,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void a_paused_member_is_excluded_and_comes_back() {
+    protected void paused_member_is_excluded_and_rejoins() {
         SimResult result = pass(Schedule.quiet(7, 3)
                 .load(new Schedule.Load(2_500, 20_000, 100, 1))
                 .faults(at(200, new Fault.Pause("a", 1_500))));
@@ -193,7 +193,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void a_false_suspicion_does_no_harm() {
+    protected void false_suspicion_violates_no_property() {
         for (String who : List.of("a", "b", "c")) {
             for (String whom : List.of("a", "b", "c")) {
                 if (!who.equals(whom)) {
@@ -229,7 +229,7 @@ abstract class MembershipClauses extends MachineClauses {
      * and yet may not continue without the third, which may be alone in the later view.
      */
     @Test
-    protected void a_majority_of_the_living_is_not_enough_when_the_dead_may_have_formed_a_view_with_another() {
+    protected void majority_of_live_members_must_not_continue_if_another_live_member_may_be_in_a_later_view() {
         skipInRealTime("its faults must follow each other at exact times");
         ProtocolSim sim = started(Schedule.quiet(13, 5).load(new Schedule.Load(4_000, 20_000, 100, 1)));
         run(sim, 200);
@@ -246,7 +246,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void under_a_static_policy_only_a_majority_of_the_configured_goes_on() {
+    protected void static_policy_continues_only_with_a_majority_of_the_configured_members() {
         if (!policies().contains(View.Policy.STATIC)) {
             refuses(View.Policy.STATIC);
             return;
@@ -263,7 +263,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void the_last_survivors_go_on_in_timelines_of_their_own() {
+    protected void last_survivor_policy_lets_both_sides_of_a_partition_continue_on_separate_timelines() {
         if (!policies().contains(View.Policy.LAST_SURVIVOR)) {
             refuses(View.Policy.LAST_SURVIVOR);
             return;
@@ -285,7 +285,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void members_that_are_wrongly_taken_for_dead() {
+    protected void false_crash_evidence_splits_the_group_only_if_the_protocol_declares_that_it_can() {
         ProtocolSim sim =
                 started(Schedule.quiet(12, falseEvidenceGroupSize()).load(new Schedule.Load(3_000, 20_000, 100, 1)));
         run(sim, 200);

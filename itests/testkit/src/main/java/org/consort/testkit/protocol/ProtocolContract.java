@@ -56,13 +56,13 @@ public abstract class ProtocolContract extends MembershipClauses {
 
     @ParameterizedTest
     @MethodSource("chunks")
-    protected void fixed_seeds_have_no_violation(Seeds.Chunk seeds) {
+    protected void schedules_of_fixed_seeds_violate_no_property(Seeds.Chunk seeds) {
         seeds.forEach(this::passSeed);
     }
 
     @Test
     @Tag("full")
-    protected void fresh_seeds_have_no_violation() {
+    protected void schedules_of_fresh_seeds_violate_no_property() {
         Seeds.fresh(getClass().getSimpleName(), isRealTime() ? 4 : 100).forEach(this::passSeed);
     }
 
@@ -81,13 +81,13 @@ public abstract class ProtocolContract extends MembershipClauses {
     }
 
     @Test
-    protected void any_member_may_die_at_any_send_of_a_view_change_after_a_crash() {
+    protected void view_change_after_a_crash_tolerates_another_crash_at_any_send() {
         passSample(crashPoints(busy(21, 4), new Fault.Crash("a", true, -1)).singles());
         passSample(crashPoints(busy(22, 4), new Fault.Crash("c", true, -1)).singles());
     }
 
     @Test
-    protected void any_member_may_die_at_any_send_of_a_view_change_after_a_suspicion() {
+    protected void view_change_after_a_suspicion_tolerates_a_crash_at_any_send() {
         passSample(crashPoints(busy(23, 4), new Fault.FalseSuspicion("b", "a", 400))
                 .singles());
         passSample(
@@ -95,13 +95,13 @@ public abstract class ProtocolContract extends MembershipClauses {
     }
 
     @Test
-    protected void any_member_may_die_at_any_send_of_a_join_or_a_leave() {
+    protected void join_and_leave_tolerate_a_crash_at_any_send() {
         passSample(crashPoints(busy(25, 3), new Fault.Join("d")).singles());
         passSample(crashPoints(busy(26, 4), new Fault.Leave("a")).singles());
     }
 
     @Test
-    protected void two_members_may_die_at_any_sends_of_a_view_change() {
+    protected void view_change_tolerates_two_crashes_at_any_sends() {
         passSample(crashPoints(busy(27, 5), new Fault.Crash("a", true, -1)).pairs(200));
         passSample(crashPoints(busy(28, 4), new Fault.FalseSuspicion("b", "a", 300))
                 .pairs(100));
@@ -109,7 +109,7 @@ public abstract class ProtocolContract extends MembershipClauses {
     }
 
     @Test
-    protected void the_transcripts_are_those_that_were_reviewed() {
+    protected void transcripts_match_the_reviewed_golden_files() {
         skipInRealTime("runs can't be repeated");
         Golden golden = new Golden(goldenFolder());
         golden.check("three-submit", transcript(silent(31, 3), List.of()));

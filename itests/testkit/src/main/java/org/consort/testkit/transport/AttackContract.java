@@ -71,7 +71,7 @@ public abstract class AttackContract {
     }
 
     @AfterEach
-    void the_link_beside_it_goes_on() {
+    void assert_that_the_legitimate_link_still_works() {
         a.thread().execute(() -> a.offer(B, new Frame().putCopy(ByteBuffer.allocate(777))));
         atB.untilFrame(777);
         assertEquals(0, counter("handler.errors"));
@@ -144,7 +144,7 @@ public abstract class AttackContract {
     }
 
     @Test
-    void a_crash_report_of_any_wrong_length_is_not_answered() {
+    void crash_report_with_a_wrong_length_is_ignored() {
         byte[] report = a.crashReport(new byte[Channel.REPORT_LIMIT_BYTES]).orElseThrow();
         for (int length : new int[] {7, 8, 9, 12, 30, report.length - 1}) {
             byte[] cut = Arrays.copyOf(report, length);
@@ -161,7 +161,7 @@ public abstract class AttackContract {
     }
 
     @Test
-    void a_flood_of_crash_reports_reaches_the_handler_only_in_part() {
+    void flood_of_crash_reports_is_rate_limited() {
         byte[] report = a.crashReport(new byte[10]).orElseThrow();
         int answered = 0;
         while (ForeignProcess.send(victim.address(), report).length > 0) {
@@ -174,7 +174,7 @@ public abstract class AttackContract {
     }
 
     @Test
-    void a_handshake_that_never_ends_is_cut_off() throws Exception {
+    void incomplete_handshake_is_closed_after_a_timeout() throws Exception {
         try (Socket socket = dial();
                 Socket silent = dial()) {
             socket.getOutputStream().write(hello(), 0, 11);

@@ -25,7 +25,7 @@ public interface AuthenticationContract extends UsesTestBed {
     }
 
     @Test
-    default void members_with_one_secret_are_linked_and_greet_each_other() {
+    default void members_with_the_same_secret_can_greet_and_link_to_each_other() {
         TestMember a = member(SecureTransports.encrypted(transport(), "right"), "a");
         TestMember b = member(SecureTransports.encrypted(transport(), "right"), "b");
         a.runOnChannel(open -> open.greet(b.address()));
@@ -35,7 +35,7 @@ public interface AuthenticationContract extends UsesTestBed {
     }
 
     @Test
-    default void another_secret_is_denied_at_both_ends() {
+    default void connections_between_members_with_different_secrets_are_denied_in_both_directions() {
         TestMember a = member(SecureTransports.encrypted(transport(), "wrong"), "a");
         TestMember b = member(SecureTransports.encrypted(transport(), "right"), "b");
         denied(a, b);
@@ -43,14 +43,14 @@ public interface AuthenticationContract extends UsesTestBed {
     }
 
     @Test
-    default void another_level_is_denied() {
+    default void connection_with_a_different_security_level_is_denied() {
         TestMember a = member(SecureTransports.authenticated(transport(), "right"), "a");
         TestMember b = member(SecureTransports.encrypted(transport(), "right"), "b");
         denied(a, b);
     }
 
     @Test
-    default void who_proves_nothing_is_denied_and_hears_of_nobody() {
+    default void unauthenticated_node_is_denied_and_learns_no_member_name() {
         TestMember a = member(SecureTransports.unprotected(transport()), "a");
         TestMember b = member(SecureTransports.encrypted(transport(), "right"), "b");
         denied(a, b);
@@ -67,7 +67,7 @@ public interface AuthenticationContract extends UsesTestBed {
     }
 
     @Test
-    default void members_at_level_none_are_linked_without_a_challenge() {
+    default void members_at_security_level_none_link_without_authentication() {
         TestMember a = member(SecureTransports.unprotected(transport()), "a");
         TestMember b = member(SecureTransports.unprotected(transport()), "b");
         a.link(b);
@@ -75,7 +75,7 @@ public interface AuthenticationContract extends UsesTestBed {
     }
 
     @Test
-    default void a_crash_report_that_was_changed_does_not_arrive() {
+    default void tampered_crash_report_is_not_delivered() {
         TestMember a = member(SecureTransports.encrypted(transport(), "right"), "a");
         TestMember b = member(SecureTransports.encrypted(transport(), "right"), "b");
         byte[] message = ForeignProcess.crashReport(a, "over".getBytes(StandardCharsets.UTF_8));
@@ -92,7 +92,7 @@ public interface AuthenticationContract extends UsesTestBed {
     }
 
     @Test
-    default void a_crash_report_with_another_secret_or_no_secret_does_not_arrive() {
+    default void crash_report_with_a_wrong_or_missing_secret_is_not_delivered() {
         TestMember b = member(SecureTransports.encrypted(transport(), "right"), "b");
         for (Transport stranger : List.of(
                 SecureTransports.encrypted(transport(), "wrong"),
@@ -108,7 +108,7 @@ public interface AuthenticationContract extends UsesTestBed {
     }
 
     @Test
-    default void a_link_that_is_cut_is_dialled_again() {
+    default void link_cut_by_the_receiver_is_reconnected() {
         TestMember a = member(transport(), "a");
         TestMember b = member(transport(), "b");
         a.link(b);

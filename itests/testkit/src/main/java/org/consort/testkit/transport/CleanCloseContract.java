@@ -65,7 +65,7 @@ public abstract class CleanCloseContract {
     }
 
     @Test
-    void closing_from_a_groups_thread_is_refused_and_not_a_deadlock() {
+    void closing_the_transport_from_a_group_thread_throws_instead_of_deadlocking() {
         Transport transport = open();
         Channel channel = transport.open(
                 new ChannelRequest("g", new MemberId("a", 1), 100_000, 50_000_000), new RecordingHandler(await));

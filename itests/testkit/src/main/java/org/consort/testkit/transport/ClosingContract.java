@@ -17,7 +17,7 @@ public interface ClosingContract extends UsesTestBed {
     }
 
     @Test
-    default void a_closed_channel_breaks_its_links_and_is_no_crash() {
+    default void closing_a_channel_breaks_its_links_without_crash_evidence() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
@@ -31,7 +31,7 @@ public interface ClosingContract extends UsesTestBed {
     }
 
     @Test
-    default void a_closed_transport_is_no_crash_though_its_port_is_closed() {
+    default void closing_a_transport_gives_no_crash_evidence_although_its_port_is_closed() {
         Transport there = bed().transport();
         TestMember a = bed().member("a");
         TestMember b = bed().member(there, "g", new MemberId("b", 1));
@@ -45,7 +45,7 @@ public interface ClosingContract extends UsesTestBed {
     }
 
     @Test
-    default void what_was_accepted_before_closing_arrives() {
+    default void frames_accepted_before_close_are_still_delivered() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
@@ -74,14 +74,14 @@ public interface ClosingContract extends UsesTestBed {
     }
 
     @Test
-    default void a_group_has_one_channel_at_a_time() {
+    default void opening_a_second_channel_for_the_same_group_is_rejected() {
         Transport transport = bed().transport();
         TestMember a = bed().member(transport, "g", new MemberId("a", 1));
         assertThrows(IllegalStateException.class, () -> transport.open(request("g"), a));
     }
 
     @Test
-    default void a_closed_transport_opens_nothing() {
+    default void opening_a_channel_on_a_closed_transport_is_rejected() {
         Transport transport = bed().transport();
         TestMember a = bed().member("a");
         transport.close();
@@ -90,7 +90,7 @@ public interface ClosingContract extends UsesTestBed {
     }
 
     @Test
-    default void both_ends_may_close_at_once() {
+    default void both_ends_can_close_concurrently_without_crash_evidence() {
         Transport left = bed().transport();
         Transport right = bed().transport();
         TestMember a = bed().member(left, "g", new MemberId("a", 1));

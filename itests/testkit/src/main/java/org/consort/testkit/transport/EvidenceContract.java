@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 public interface EvidenceContract extends UsesTestBed {
 
     @Test
-    default void a_later_incarnation_that_answers_proves_the_earlier_dead() {
+    default void response_from_a_later_incarnation_is_crash_evidence_for_the_earlier_incarnation() {
         TestMember a = bed().member("a");
         TestMember b = bed().member(bed().transport(), "g", new MemberId("b", 2));
         a.runOnChannel(open -> open.connect(new MemberId("b", 1), b.address()));
@@ -26,7 +26,7 @@ public interface EvidenceContract extends UsesTestBed {
     }
 
     @Test
-    default void evidence_of_a_later_incarnation_waits_until_nothing_is_left_to_read_of_the_earlier_one() {
+    default void crash_evidence_from_a_later_incarnation_is_delayed_until_the_old_link_is_drained() {
         TestMember a = bed().member("a");
         TestMember earlier = bed().member("b");
         TestMember later = bed().member(bed().transport(), "g", new MemberId("b", 2));

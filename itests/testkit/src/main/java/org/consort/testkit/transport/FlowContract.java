@@ -20,7 +20,7 @@ public interface FlowContract extends UsesTestBed {
     }
 
     @Test
-    default void a_stalled_receiver_makes_offers_busy_and_a_recovered_one_writable() {
+    default void offers_return_busy_while_the_receiver_stalls_and_the_link_becomes_writable_when_it_recovers() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
@@ -50,7 +50,7 @@ public interface FlowContract extends UsesTestBed {
     }
 
     @Test
-    default void a_stalled_receiver_slows_no_other() {
+    default void stalled_receiver_does_not_block_links_to_other_members() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         TestMember c = bed().member("c");
@@ -69,7 +69,7 @@ public interface FlowContract extends UsesTestBed {
     }
 
     @Test
-    default void a_link_that_breaks_while_busy_can_be_used_again() {
+    default void link_disconnected_under_back_pressure_releases_its_slabs_and_can_reconnect() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);

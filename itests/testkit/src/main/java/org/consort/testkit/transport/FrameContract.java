@@ -56,7 +56,7 @@ public interface FrameContract extends UsesTestBed {
     }
 
     @Test
-    default void a_channel_that_let_go_holds_no_slab_that_its_handler_holds_and_goes_on() {
+    default void release_slabs_drops_the_channels_references_and_the_channel_keeps_working() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
@@ -86,7 +86,7 @@ public interface FrameContract extends UsesTestBed {
     }
 
     @Test
-    default void fields_and_ranges_are_gathered_in_their_order() {
+    default void fields_and_slab_ranges_of_a_frame_arrive_in_the_order_they_were_added() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
@@ -111,7 +111,7 @@ public interface FrameContract extends UsesTestBed {
     }
 
     @Test
-    default void slabs_are_given_back_when_they_were_sent() {
+    default void slabs_are_released_after_they_have_been_sent() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
@@ -122,7 +122,7 @@ public interface FrameContract extends UsesTestBed {
     }
 
     @Test
-    default void slabs_are_given_back_when_the_link_breaks() {
+    default void slabs_are_released_when_the_link_breaks() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
@@ -137,7 +137,7 @@ public interface FrameContract extends UsesTestBed {
     }
 
     @Test
-    default void what_a_handler_keeps_stays_as_it_was() {
+    default void frames_retained_by_the_handler_are_not_overwritten() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
@@ -167,7 +167,7 @@ public interface FrameContract extends UsesTestBed {
     }
 
     @Test
-    default void a_received_frame_can_be_forwarded_as_it_is() {
+    default void received_frame_can_be_forwarded_directly_from_its_slab() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         TestMember c = bed().member("c");
@@ -189,7 +189,7 @@ public interface FrameContract extends UsesTestBed {
     }
 
     @Test
-    default void a_frame_over_the_limit_is_a_bug_of_its_sender() {
+    default void offering_an_oversized_frame_throws_and_leaves_the_link_up() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
@@ -201,7 +201,7 @@ public interface FrameContract extends UsesTestBed {
     }
 
     @Test
-    default void bursts_keep_their_order_across_a_break_and_nothing_comes_twice() {
+    default void frames_stay_in_order_without_duplicates_across_reconnections() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);

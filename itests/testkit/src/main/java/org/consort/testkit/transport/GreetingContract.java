@@ -26,7 +26,7 @@ public interface GreetingContract extends UsesTestBed {
     }
 
     @Test
-    default void an_address_tells_who_is_there_without_a_link() {
+    default void greeting_identifies_the_member_at_an_address_without_creating_a_link() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.runOnChannel(open -> open.greet(b.address()));
@@ -36,7 +36,7 @@ public interface GreetingContract extends UsesTestBed {
     }
 
     @Test
-    default void nobody_answers_at_a_closed_address() {
+    default void greeting_a_closed_port_is_refused_without_crash_evidence() {
         Transport gone = bed().transport();
         String address = gone.address();
         gone.close();
@@ -47,7 +47,7 @@ public interface GreetingContract extends UsesTestBed {
     }
 
     @Test
-    default void a_node_without_the_group_says_so() {
+    default void greeting_a_node_outside_the_group_is_refused_with_no_such_group() {
         Transport there = bed().transport();
         bed().member(there, "other", new MemberId("b", 1));
         TestMember a = bed().member("a");
@@ -56,7 +56,7 @@ public interface GreetingContract extends UsesTestBed {
     }
 
     @Test
-    default void a_second_node_of_the_same_name_is_refused() {
+    default void connection_between_two_nodes_with_the_same_name_is_refused() {
         TestMember a = bed().member("a");
         TestMember twin = bed().member(bed().transport(), "g", new MemberId("a", 2));
         a.runOnChannel(open -> open.greet(twin.address()));
@@ -68,7 +68,7 @@ public interface GreetingContract extends UsesTestBed {
     }
 
     @Test
-    default void connections_that_send_nothing_keep_no_member_out() throws IOException {
+    default void flood_of_silent_connections_does_not_prevent_a_member_from_linking() throws IOException {
         TestMember a = bed().member("a");
         TestMember b = bed().member(bed().transport(Map.of("handshake.ms", "60000")), "g", new MemberId("b", 1));
         List<SocketChannel> silent = new ArrayList<>();
@@ -86,14 +86,14 @@ public interface GreetingContract extends UsesTestBed {
     }
 
     @Test
-    default void an_own_address_is_noticed() {
+    default void greeting_the_nodes_own_address_is_refused_as_self() {
         TestMember a = bed().member("a");
         a.runOnChannel(open -> open.greet(a.address()));
         a.until("refused " + a.address() + " SELF");
     }
 
     @Test
-    default void nonsense_for_an_address_is_refused_and_harms_nothing() {
+    default void greeting_a_malformed_address_is_refused_and_the_channel_keeps_working() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.runOnChannel(open -> open.greet("no address at all"));

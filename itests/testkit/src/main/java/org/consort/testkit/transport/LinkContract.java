@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 public interface LinkContract extends UsesTestBed {
 
     @Test
-    default void a_link_is_told_at_both_ends_and_goes_one_way() {
+    default void link_is_reported_at_both_ends_and_is_unidirectional() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
@@ -36,7 +36,7 @@ public interface LinkContract extends UsesTestBed {
     }
 
     @Test
-    default void a_member_that_comes_later_is_met() {
+    default void connect_keeps_retrying_until_the_peer_opens_its_channel() {
         Transport there = bed().transport();
         TestMember a = bed().member("a");
         MemberId later = new MemberId("b", 1);
@@ -49,7 +49,7 @@ public interface LinkContract extends UsesTestBed {
     }
 
     @Test
-    default void disconnect_breaks_the_link_quietly_and_for_good() {
+    default void disconnect_closes_the_link_permanently_without_a_local_link_down_event() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
@@ -77,7 +77,7 @@ public interface LinkContract extends UsesTestBed {
     }
 
     @Test
-    default void a_link_to_another_member_than_the_one_that_answers_never_stands() {
+    default void link_is_refused_if_a_different_member_answers_at_the_address() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.runOnChannel(open -> open.connect(new MemberId("x", 1), b.address()));
@@ -87,7 +87,7 @@ public interface LinkContract extends UsesTestBed {
     }
 
     @Test
-    default void a_new_address_replaces_the_old_one() {
+    default void connecting_to_a_member_at_a_new_address_replaces_its_old_address() {
         TestMember elsewhere = bed().member("elsewhere");
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
@@ -100,7 +100,7 @@ public interface LinkContract extends UsesTestBed {
     }
 
     @Test
-    default void two_groups_on_one_port_stay_apart() {
+    default void two_groups_that_share_a_port_are_isolated_from_each_other() {
         Transport left = bed().transport();
         Transport right = bed().transport();
         TestMember a1 = bed().member(left, "one", new MemberId("a", 1));
@@ -123,7 +123,7 @@ public interface LinkContract extends UsesTestBed {
     }
 
     @Test
-    default void a_full_mesh_of_five_stands() {
+    default void five_members_can_form_a_full_mesh() {
         List<TestMember> all =
                 List.of(bed().member("a"), bed().member("b"), bed().member("c"), bed().member("d"), bed().member("e"));
         all.forEach(from -> all.stream().filter(to -> to != from).forEach(from::connect));

@@ -73,7 +73,7 @@ public abstract class ProcessContract {
     }
 
     @Test
-    protected void a_killed_process_is_proven_dead_within_milliseconds() throws Exception {
+    protected void killed_process_produces_crash_evidence_promptly() throws Exception {
         TestMember member = member(Map.of());
         linkedProcess(member).kill();
         member.until("crashed child#1 PORT_CLOSED");
@@ -85,7 +85,7 @@ public abstract class ProcessContract {
     }
 
     @Test
-    protected void without_crash_evidence_a_killed_process_is_only_gone() throws Exception {
+    protected void killed_process_is_not_reported_as_crashed_if_crash_evidence_is_disabled() throws Exception {
         TestMember member = member(Map.of("crash.evidence", "false"));
         ChildProcess child = linkedProcess(member);
         child.kill();
@@ -94,7 +94,7 @@ public abstract class ProcessContract {
     }
 
     @Test
-    protected void a_process_that_leaves_in_good_order_is_not_taken_for_dead() throws Exception {
+    protected void process_that_leaves_gracefully_is_not_reported_as_crashed() throws Exception {
         TestMember member = member(Map.of());
         ChildProcess child = linkedProcess(member);
         assertEquals(0, child.leave());
@@ -104,7 +104,7 @@ public abstract class ProcessContract {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    protected void a_process_that_only_hangs_is_silent_and_not_taken_for_dead() throws Exception {
+    protected void hanging_process_is_reported_as_silent_but_not_as_crashed() throws Exception {
         TestMember member = member(Map.of("handshake.ms", "200"));
         ChildProcess child = linkedProcess(member);
         String address = child.awaitAddress();
@@ -119,7 +119,7 @@ public abstract class ProcessContract {
     }
 
     @Test
-    protected void who_was_held_up_while_another_left_takes_that_for_no_crash() {
+    protected void member_whose_thread_was_blocked_while_a_peer_left_does_not_report_a_crash() {
         TestMember member = member(Map.of());
         Transport there = bed.transport(Map.of("goodbye.ms", "100"));
         TestMember other = bed.member(there, "g", ChildProcess.CHILD);
@@ -140,7 +140,7 @@ public abstract class ProcessContract {
     }
 
     @Test
-    protected void small_frames_cost_no_garbage_neither_where_they_are_sent_nor_where_they_are_received() {
+    protected void small_frames_allocate_no_garbage_at_the_sender_or_the_receiver() {
         TestMember a = bed.member("a");
         TestMember b = bed.member("b");
         AtomicInteger received = new AtomicInteger();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 public interface ThreadContract extends UsesTestBed {
 
     @Test
-    default void tasks_run_in_order_on_the_thread_and_a_burst_ends_after_them() {
+    default void tasks_run_in_order_on_the_group_thread_and_are_followed_by_burst_end() {
         TestMember a = bed().member("a");
         GroupThread thread = a.channel().thread();
         List<Integer> ran = new ArrayList<>();
@@ -43,7 +43,7 @@ public interface ThreadContract extends UsesTestBed {
     }
 
     @Test
-    default void tasks_of_many_threads_all_run() throws InterruptedException {
+    default void tasks_submitted_concurrently_by_many_threads_all_run() throws InterruptedException {
         TestMember a = bed().member("a");
         AtomicInteger count = new AtomicInteger();
         List<Thread> threads = new ArrayList<>();
@@ -65,7 +65,7 @@ public interface ThreadContract extends UsesTestBed {
     }
 
     @Test
-    default void a_task_that_throws_harms_no_other() {
+    default void task_that_throws_does_not_prevent_later_tasks_from_running() {
         TestMember a = bed().member("a");
         a.channel().thread().execute(() -> {
             throw new IllegalStateException("thrown by a test, on purpose");
@@ -74,7 +74,7 @@ public interface ThreadContract extends UsesTestBed {
     }
 
     @Test
-    default void a_task_cannot_wait_for_a_request() {
+    default void blocking_on_a_request_future_on_the_group_thread_throws() {
         CallbackFuture<Boolean> request = new CallbackFuture<>(() -> {});
         Exception thrown =
                 bed().member("a").call(() -> assertThrows(Exception.class, () -> request.get(0, TimeUnit.SECONDS)));
@@ -82,7 +82,7 @@ public interface ThreadContract extends UsesTestBed {
     }
 
     @Test
-    default void the_alarm_rings_once_and_not_early() {
+    default void timer_fires_once_and_not_before_its_deadline() {
         TestMember a = bed().member("a");
         GroupThread thread = a.channel().thread();
         AtomicLong due = new AtomicLong();
@@ -98,7 +98,7 @@ public interface ThreadContract extends UsesTestBed {
     }
 
     @Test
-    default void the_last_alarm_asked_for_is_the_one_that_rings() {
+    default void setting_the_timer_replaces_its_previous_deadline() {
         TestMember a = bed().member("a");
         GroupThread thread = a.channel().thread();
         AtomicLong due = new AtomicLong();
@@ -124,7 +124,7 @@ public interface ThreadContract extends UsesTestBed {
     }
 
     @Test
-    default void an_alarm_in_the_past_rings_at_once() {
+    default void timer_with_a_deadline_in_the_past_fires_immediately() {
         TestMember a = bed().member("a");
         a.runOnChannel(open -> a.channel().thread().wakeAt(a.channel().thread().nowNanos() - 1));
         a.until("deadline");

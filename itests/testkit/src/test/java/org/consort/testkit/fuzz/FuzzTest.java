@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class FuzzTest {
 
     @Test
-    void frames_of_the_host_are_read_or_refused() {
+    void fuzzed_host_frames_are_either_decoded_or_rejected_as_malformed() {
         Fuzzing.survives(HostFrames.class);
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ProtocolCostsTest {
 
     @Test
-    void the_same_seed_gives_the_same_figures() {
+    void same_seed_gives_the_same_measurements() {
         SequencerFactory protocol = new SequencerFactory(Bug.NONE);
 
         assertEquals(ProtocolCosts.measure(protocol, 4, 7), ProtocolCosts.measure(protocol, 4, 7));
@@ -22,7 +22,7 @@ class ProtocolCostsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"DELIVERS_TWICE", "FORGETS_ITS_OWN"})
-    void a_faulty_protocol_gets_an_error_instead_of_figures(Bug bug) {
+    void measuring_a_faulty_protocol_fails_with_an_error(Bug bug) {
         IllegalStateException failure =
                 assertThrows(IllegalStateException.class, () -> ProtocolCosts.measure(new SequencerFactory(bug), 4, 1));
 

@@ -13,7 +13,7 @@ class ProtocolSimTest {
 
     /** Under load, a group is quiescent only by chance. */
     @Test
-    void a_process_that_starts_while_the_group_settles_has_no_load() {
+    void process_that_restarts_during_the_final_settling_phase_generates_no_load() {
         Schedule schedule = Schedule.quiet(1, 3).load(new Schedule.Load(1_000_000, 10_000, 100, 1, 10_000));
         ProtocolSim sim = new ProtocolSim(new SequencerFactory(Bug.NONE), schedule, Trace.last(1));
         sim.start();

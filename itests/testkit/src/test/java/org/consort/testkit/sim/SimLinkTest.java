@@ -16,7 +16,7 @@ class SimLinkTest {
      * A spike may delay the notice that the old link broke until a new one is up: then the receiver must not get it.
      */
     @Test
-    void the_receiver_hears_of_one_link_at_a_time_and_of_the_last_at_last() {
+    void receiver_sees_alternating_link_up_and_down_events_that_end_with_the_current_link() {
         for (long seed = 1; seed <= 50; seed++) {
             VirtualClock clock = new VirtualClock(10_000);
             SimNetwork network = new SimNetwork(clock, new SeededRandom(seed), SPIKES, new SlabLedger());

@@ -55,7 +55,7 @@ class ReliableLinkTest {
     }
 
     @Test
-    void small_messages_do_not_open_the_window_for_a_large_one() {
+    void small_messages_do_not_grow_the_window_for_a_later_large_message() {
         for (int i = 0; i < 60; i++) {
             write(30_000);
             roundTrips(1);

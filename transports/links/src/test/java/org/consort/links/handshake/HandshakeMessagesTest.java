@@ -56,14 +56,14 @@ class HandshakeMessagesTest {
     }
 
     @Test
-    void an_extension_has_at_most_eight_numbers() {
+    void handshake_extension_with_more_than_eight_numbers_is_rejected() {
         ByteReader body =
                 ByteReader.of(request(Collections.nCopies(9, 0)).encode().toBytes());
         assertThrows(MalformedException.class, () -> HandshakeRequest.decode(body));
     }
 
     @Test
-    void padding_is_as_long_as_the_mtu_within_the_limit_and_absent_on_the_loopback() throws UnknownHostException {
+    void handshake_padding_is_the_mtu_capped_by_the_limit_and_is_omitted_on_loopback() throws UnknownHostException {
         // No interface has this address, so the MTU is that of Ethernet.
         InetAddress unknown = InetAddress.getByAddress(new byte[] {(byte) 203, 0, 113, 77});
         assertEquals(1500, HandshakePadding.from(unknown, Integer.MAX_VALUE).orElseThrow().length);

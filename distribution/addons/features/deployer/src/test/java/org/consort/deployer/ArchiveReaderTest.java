@@ -34,7 +34,7 @@ class ArchiveReaderTest {
     private final List<String> progress = new ArrayList<>();
 
     @Test
-    void bundles_come_from_their_file_or_the_folder_or_the_repositories_in_order() throws IOException {
+    void bundles_are_looked_up_by_file_path_then_in_the_folder_then_in_the_repositories() throws IOException {
         write("shop/lib/a.jar", "1");
         write("shop/b-1.jar", "22");
         write("first/g/h/b/1/b-1.jar", "hidden");
@@ -51,7 +51,7 @@ class ArchiveReaderTest {
     }
 
     @Test
-    void a_zip_file_contains_the_document_and_its_files() throws IOException {
+    void feature_is_read_from_a_zip_file_with_its_document_and_jars() throws IOException {
         byte[] zip = TestJar.zip(Map.of(
                 "feature.json",
                 bytes(json("{'id': 'g:a:1', 'file': './lib/a.jar'}, 'g:b:1'")),
@@ -67,7 +67,7 @@ class ArchiveReaderTest {
     }
 
     @Test
-    void no_path_leaves_the_folder_and_a_client_reads_no_local_file() throws IOException {
+    void paths_outside_the_folder_are_rejected_and_uploads_cannot_read_local_files() throws IOException {
         for (String path : List.of("../secret", write("secret", "1").toString())) {
             Path file = write("shop/shop.json", json("{'id': 'g:a:1', 'file': '" + path + "'}"));
             assertFails(
@@ -79,7 +79,7 @@ class ArchiveReaderTest {
     }
 
     @Test
-    void sizes_are_limited() {
+    void oversized_documents_and_zip_files_are_rejected() {
         assertFails(() -> read(TestJar.zip(Map.of("a", new byte[LIMIT_BYTES + 1]))), "more than 10000 bytes");
         assertFails(
                 () -> read(TestJar.zip(Map.of("a", new byte[LIMIT_BYTES], "b", new byte[1]))), "more than 10000 bytes");
@@ -87,7 +87,7 @@ class ArchiveReaderTest {
     }
 
     @Test
-    void what_is_missing_is_named() {
+    void error_messages_name_the_missing_bundle_or_file() {
         assertFails(() -> read(bytes(json("'g:a:1'"))), "bundle g:a:1 was not found: there is no file a-1.jar");
         assertFails(() -> read(TestJar.zip(Map.of("shop.json", new byte[1]))), "has no feature.json");
         assertFails(
@@ -101,7 +101,7 @@ class ArchiveReaderTest {
     }
 
     @Test
-    void a_given_repository_must_exist() throws IOException {
+    void explicitly_given_repository_directory_must_exist() throws IOException {
         Path file = write("shop.json", json(""));
         assertFails(
                 () -> reader.read(file, List.of(folder.resolve("absent").toUri()), progress::add),
@@ -115,7 +115,7 @@ class ArchiveReaderTest {
     }
 
     @Test
-    void the_setting_replaces_the_default_repositories() {
+    void repositories_setting_replaces_the_default_repositories() {
         assertEquals(2, new DeployerSettings(Map.of(), folder).repositories().size());
         assertEquals(List.of(), new DeployerSettings(Map.of("repositories", ""), folder).repositories());
         assertEquals(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class BlockingTest extends EmbeddedFelix {
 
     @Test
-    void an_activator_is_interrupted_at_the_timeout() {
+    void blocked_activator_is_interrupted_at_the_timeout() {
         scripts.put("start shop 1", bundle -> new CountDownLatch(1).await());
         assertFails(
                 runtime.start(brief(task(feature("shop", bundle("shop", 1))))),
@@ -29,7 +29,7 @@ class BlockingTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_component_is_interrupted_when_the_task_is_cancelled() throws Exception {
+    void blocked_component_is_interrupted_when_the_task_is_cancelled() throws Exception {
         scripts.put("activate shop 1", bundle -> new CountDownLatch(1).await());
         CompletableFuture<Void> started = runtime.start(task(feature("shop", component("shop", ""))));
         AWAIT.until("it blocks", () -> events.contains("activate shop 1"));
@@ -40,7 +40,7 @@ class BlockingTest extends EmbeddedFelix {
     }
 
     @Test
-    void the_previous_version_runs_beside_a_quarantined_bundle_and_later_deployments_work() {
+    void rollback_and_later_deployments_succeed_while_a_bundle_is_quarantined() {
         TestJar middle = bundle("middle", 1).imports("api").exports("middle");
         FeatureTask first = deploy(feature(
                 "shop",
@@ -112,7 +112,7 @@ class BlockingTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_bundle_that_returns_late_is_kept_if_it_is_still_wanted() {
+    void bundle_that_finishes_starting_after_the_timeout_is_kept_if_still_wanted() {
         scripts.put("start shop 1", bundle -> block());
         FeatureTask task = task(feature("shop", bundle("shop", 1)));
         assertFails(runtime.commit(brief(task)), "did not start in time");

@@ -15,7 +15,7 @@ import org.osgi.service.resolver.Resolver;
 class DeployerTest extends EmbeddedFelix {
 
     @Test
-    void a_group_runs_its_features_until_it_goes_and_restores_them_when_it_is_bootstrapped_again() throws Exception {
+    void features_stop_with_their_group_and_are_restored_when_it_is_bootstrapped_again() throws Exception {
         container.hooks().close();
         Deployer deployer =
                 new Deployer(context, admin, service(ServiceComponentRuntime.class), service(Resolver.class));

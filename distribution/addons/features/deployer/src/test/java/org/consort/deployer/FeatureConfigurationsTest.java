@@ -16,7 +16,7 @@ import org.osgi.service.cm.Configuration;
 class FeatureConfigurationsTest extends EmbeddedFelix {
 
     @Test
-    void configurations_are_in_force_when_bundles_start_and_return_with_a_rollback() throws Exception {
+    void configurations_are_applied_before_bundles_start_and_are_restored_by_a_rollback() throws Exception {
         scripts.put("start shop 1", bundle -> events.add("port " + value("shop~a", "port")));
         FeatureTask first = deploy(feature("shop", "{'shop~a': {'port': 1}}", bundle("shop", 1)));
         assertEquals("shop", admin.listConfigurations(null)[0].getFactoryPid());
@@ -55,7 +55,7 @@ class FeatureConfigurationsTest extends EmbeddedFelix {
     }
 
     @Test
-    void the_container_is_not_configured() {
+    void feature_cannot_set_configurations_that_belong_to_the_container() {
         for (String pid : List.of(
                 "org.consort.group~x",
                 "org.apache.felix.http",
@@ -69,7 +69,7 @@ class FeatureConfigurationsTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_file_may_have_the_same_values_but_no_others() throws Exception {
+    void configuration_that_a_file_also_sets_is_accepted_only_with_the_same_values() throws Exception {
         configure("shop", Map.of("port", "1", "felix.fileinstall.filename", "etc/shop.cfg"));
         assertFails(
                 runtime.prepare(task(feature("a", "{'shop': {'port': 2}}"))),
@@ -81,7 +81,7 @@ class FeatureConfigurationsTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_configuration_cannot_claim_a_file_of_the_container() throws Exception {
+    void file_install_filename_property_is_removed_from_feature_configurations() throws Exception {
         deploy(
                 feature(
                         "a",
@@ -90,7 +90,7 @@ class FeatureConfigurationsTest extends EmbeddedFelix {
     }
 
     @Test
-    void two_features_may_have_the_same_values_but_no_others() throws Exception {
+    void two_features_may_set_the_same_configuration_only_with_the_same_values() throws Exception {
         FeatureDefinition first = feature("a", "{'shop': {'port': 1}}");
         assertFails(
                 runtime.prepare(task(first, feature("b", "{'shop': {'port': 2}}"))),

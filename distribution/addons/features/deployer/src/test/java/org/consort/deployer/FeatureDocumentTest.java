@@ -60,7 +60,7 @@ class FeatureDocumentTest {
     }
 
     @Test
-    void mistakes_are_named() {
+    void invalid_documents_are_rejected_with_a_message_that_names_the_mistake() {
         assertInvalid("{}", "the feature has no ID");
         assertInvalidPart("'bundels': []", "unknown key 'bundels'; closest match: bundles");
         assertInvalidPart("'bundles': {}", "'bundles' must be an array");

@@ -25,13 +25,13 @@ class FeatureServiceCompatibilityTest {
             ServiceLoader.load(FeatureService.class).findFirst().orElseThrow();
 
     @Test
-    void both_read_the_documented_feature_alike() throws IOException {
+    void our_reader_and_felix_read_the_documented_example_feature_identically() throws IOException {
         String json = Files.readString(Path.of("../../../../docs/templates/feature/checks.json"));
         assertEquivalent(felix.readFeature(new StringReader(json)), FeatureDocument.parse("checks.json", json));
     }
 
     @Test
-    void we_read_what_the_feature_service_writes() throws IOException {
+    void our_reader_accepts_the_documents_that_felix_writes() throws IOException {
         BuilderFactory builders = felix.getBuilderFactory();
         Feature feature = builders.newFeatureBuilder(felix.getID("com.example", "shop", "1.0", "osgifeature"))
                 .setName("Shop")
@@ -69,7 +69,7 @@ class FeatureServiceCompatibilityTest {
 
     /** If this fails after an upgrade of the library, consider using it instead (ADR 45). */
     @Test
-    void the_feature_service_loses_bundles_and_typed_variables() throws IOException {
+    void felix_silently_drops_bundles_and_rejects_typed_variables_unlike_our_reader() throws IOException {
         String plain = "{\"id\": \"g:a:1\", \"bundles\": [\"g:b:1\"]}";
         assertEquals(List.of(), felix.readFeature(new StringReader(plain)).getBundles());
         assertEquals(1, FeatureDocument.parse("plain", plain).bundles().size());

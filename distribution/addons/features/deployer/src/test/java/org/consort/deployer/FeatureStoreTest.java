@@ -64,13 +64,13 @@ class FeatureStoreTest {
     }
 
     @Test
-    void a_jar_with_another_digest_is_not_stored() {
+    void jar_that_does_not_match_its_digest_is_not_stored() {
         assertFails(() -> store().prepare(withSource(first, "owe")), "does not match its SHA-256");
         assertFalse(Files.exists(jar(first)));
     }
 
     @Test
-    void an_error_in_the_middle_of_a_file_is_reported() {
+    void io_error_in_the_middle_of_copying_a_jar_is_reported() {
         InputStream failing = new InputStream() {
             @Override
             public int read() throws IOException {
@@ -115,7 +115,7 @@ class FeatureStoreTest {
     }
 
     @Test
-    void the_groups_features_replace_a_higher_revision() throws IOException {
+    void commit_replaces_the_stored_features_even_if_they_have_a_higher_revision() throws IOException {
         store().commit(second);
         store().commit(first);
         assertEquals(first.all(), stored());

@@ -50,7 +50,7 @@ class HealthTest extends EmbeddedFelix {
     }
 
     @Test
-    void an_exception_of_an_activator_fails_at_once() {
+    void exception_in_an_activator_fails_the_start_immediately() {
         scripts.put("start shop 1", bundle -> {
             throw new IllegalStateException("no database");
         });
@@ -62,7 +62,7 @@ class HealthTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_check_is_repeated_until_it_passes() {
+    void health_check_is_repeated_until_it_passes() {
         AtomicInteger calls = new AtomicInteger();
         deploy(checkedBy(() -> new Result(
                 calls.incrementAndGet() < 3 ? Result.Status.TEMPORARILY_UNAVAILABLE : Result.Status.WARN, "")));
@@ -71,7 +71,7 @@ class HealthTest extends EmbeddedFelix {
 
     @Test
     @Tag("full")
-    void a_failing_check_is_reported_but_does_not_hold_up_a_commit_or_other_features() {
+    void failing_health_check_fails_the_start_but_not_a_commit_or_other_features() {
         FeatureDefinition shop = checkedBy(() -> new Result(Result.Status.CRITICAL, "no stock"));
         assertFails(
                 runtime.start(brief(task(shop))),
@@ -115,7 +115,7 @@ class HealthTest extends EmbeddedFelix {
 
     @Test
     @Tag("full")
-    void only_a_health_check_must_be_satisfied() {
+    void unsatisfied_reference_is_unhealthy_only_in_a_health_check_component() {
         String reference = "<reference name='database' interface='absent.Database'/>";
         deploy(feature("shop", component("idle", reference), component("fine", PROVIDES_CHECK)));
         assertFails(

@@ -36,7 +36,7 @@ class JarSignaturesTest extends EmbeddedFelix {
     }
 
     @Test
-    void only_a_jar_that_a_trusted_signer_has_signed_completely_runs() throws Exception {
+    void only_jars_that_are_completely_signed_by_a_trusted_signer_are_deployed() throws Exception {
         Path signer = authority.member("signer");
         assertRefused(SHOP.bytes(), "is not signed");
         assertRefused(changed(signed(signer), "text"), "changed after it was signed");
@@ -83,7 +83,7 @@ class JarSignaturesTest extends EmbeddedFelix {
     }
 
     @Test
-    void the_manifest_must_not_be_changed_or_hidden_by_another() throws Exception {
+    void jar_with_a_modified_or_shadowed_manifest_is_rejected() throws Exception {
         Map<String, byte[]> files = unzip(signed(authority.member("signer")));
         byte[] original = files.get(JarFile.MANIFEST_NAME);
         byte[] forged = ("Bundle-Activator: Other\r\n" + new String(original, StandardCharsets.UTF_8))
@@ -96,7 +96,7 @@ class JarSignaturesTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_mistake_in_the_settings_does_not_turn_the_check_off() throws IOException {
+    void invalid_truststore_settings_do_not_disable_signature_verification() throws IOException {
         configure(Map.of("trustore", "ca/trusted.p12"));
         assertRefused(SHOP.bytes(), "truststore");
         configure(Map.of("truststore", "absent.p12"));

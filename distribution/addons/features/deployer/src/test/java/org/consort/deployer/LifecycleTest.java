@@ -44,7 +44,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void features_resolve_against_the_deferred_bundles() {
+    void features_can_import_packages_from_container_bundles_that_start_late() {
         offerLateStart(() ->
                 assertDoesNotThrow(() -> install("late", library("http", 1).exports("http"))));
         deploy(feature("shop", bundle("shop", 1).imports("http")));
@@ -52,7 +52,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_bundle_is_hidden_when_prepared_and_runs_transiently_when_started() {
+    void bundle_is_hidden_after_prepare_and_is_started_transiently_by_start() {
         FeatureTask task = task(feature("shop", bundle("shop", 1)));
         runtime.prepare(task).join();
         Bundle shop = featureBundles().findFirst().orElseThrow();
@@ -71,7 +71,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void an_update_keeps_the_previous_version_installed_until_the_decision() {
+    void update_keeps_the_previous_version_installed_until_commit_or_rollback() {
         FeatureTask first = deploy(feature("shop", bundle("shop", 1)));
         Bundle previous = featureBundles().findFirst().orElseThrow();
         runtime.start(task(feature("shop", bundle("shop", 2)))).join();
@@ -86,7 +86,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void an_update_keeps_the_data_area_and_a_rollback_finds_the_original() throws IOException {
+    void update_keeps_the_data_area_and_rollback_restores_its_original_contents() throws IOException {
         FeatureTask first = deploy(feature("shop", bundle("shop", 1)));
         Files.createDirectory(orders().getParent());
         Files.writeString(orders(), "two chairs");
@@ -143,7 +143,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void dependents_in_other_features_are_stopped_first_on_our_thread_and_rewired() {
+    void dependent_bundles_are_stopped_first_on_a_deployer_thread_and_then_rewired() {
         FeatureDefinition shop = feature("shop", bundle("shop", 1).imports("api"), bundle("other", 1));
         deploy(feature("api", bundle("api", 1).exports("api;version=1")), shop);
         scripts.put("stop shop 1", bundle -> events.add(Thread.currentThread().getName()));
@@ -178,7 +178,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_jar_in_two_features_runs_once_and_stays_until_both_are_gone() {
+    void jar_shared_by_two_features_runs_once_and_stays_until_both_are_removed() {
         FeatureDefinition second = feature("second", bundle("shared", 1));
         deploy(feature("first", bundle("shared", 1)), second);
         deploy(second);
@@ -206,7 +206,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_lazy_bundle_is_activated() {
+    void bundle_with_a_lazy_activation_policy_is_activated_immediately() {
         deploy(feature("shop", bundle("shop", 1).header("Bundle-ActivationPolicy", "lazy")));
         assertEquals(List.of("start shop 1"), events);
     }
@@ -223,7 +223,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void no_other_bundle_is_wired_to_a_feature() throws Exception {
+    void bundles_outside_features_cannot_be_wired_to_feature_bundles() throws Exception {
         deploy(feature("api", library("api", 1).exports("api")));
         Bundle importer = install("deploy:importer", library("importer", 1).imports("api"));
         Bundle fragment = install("deploy:fragment", library("fragment", 1).header("Fragment-Host", "api"));
@@ -234,7 +234,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void groups_do_not_see_each_other_and_may_run_the_same_jar() throws Exception {
+    void features_of_different_groups_are_isolated_and_may_contain_the_same_jar() throws Exception {
         FeatureDefinition api = feature("api", library("api", 1).exports("api"));
         FeatureDefinition shop = feature("shop", bundle("shop", 1).imports("api"));
         deploy(api);
@@ -260,7 +260,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_commit_repairs_what_someone_has_stopped_uninstalled_or_left_behind() throws Exception {
+    void commit_repairs_bundles_that_were_stopped_uninstalled_or_left_over() throws Exception {
         FeatureTask task = deploy(feature("shop", bundle("a", 1), bundle("b", 1)));
         List<Bundle> bundles = featureBundles().toList();
         bundles.get(0).stop();

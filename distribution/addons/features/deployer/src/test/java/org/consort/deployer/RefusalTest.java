@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class RefusalTest extends EmbeddedFelix {
 
     @Test
-    void everything_that_is_missing_is_reported() {
+    void all_unsatisfied_requirements_are_reported_together() {
         TestJar shop = bundle("shop", 1)
                 .imports("absent,api;version=\"[2,3)\",extra;resolution:=optional")
                 .header("DynamicImport-Package", "*")
@@ -31,7 +31,7 @@ class RefusalTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_feature_that_another_one_needs_is_not_removed() {
+    void removing_a_feature_that_another_feature_depends_on_is_rejected() {
         FeatureDefinition shop = feature("shop", bundle("shop", 1).imports("api"));
         deploy(feature("api", library("api", 1).exports("api")), shop);
 
@@ -40,7 +40,7 @@ class RefusalTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_conflict_of_uses_constraints_is_found() {
+    void uses_constraint_violation_is_detected_during_prepare() {
         FeatureDefinition feature = feature(
                 "shop",
                 library("log", 1).exports("log;version=1"),
@@ -51,7 +51,7 @@ class RefusalTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_fragment_of_the_container_is_refused() throws Exception {
+    void fragment_whose_host_is_a_container_bundle_or_the_framework_is_refused() throws Exception {
         install("deploy:host", library("host", 1));
         assertFails(
                 runtime.prepare(task(feature("part", library("part", 1).header("Fragment-Host", "host")))),
@@ -62,7 +62,7 @@ class RefusalTest extends EmbeddedFelix {
     }
 
     @Test
-    void bundles_of_consort_and_of_the_deploy_folder_are_refused() throws Exception {
+    void bundles_that_are_part_of_consort_or_already_in_the_deploy_folder_are_refused() throws Exception {
         install("reference:ring", library("consort-ring", 1));
         install("deploy:mine", library("mine", 1));
 
@@ -71,7 +71,7 @@ class RefusalTest extends EmbeddedFelix {
     }
 
     @Test
-    void only_libraries_run_beside_another_version_in_the_container() throws Exception {
+    void only_library_bundles_may_run_beside_a_different_version_in_the_container() throws Exception {
         install("reference:server", bundle("server", 1));
         install("reference:json", library("json", 1));
 
@@ -82,21 +82,21 @@ class RefusalTest extends EmbeddedFelix {
     }
 
     @Test
-    void two_different_jars_of_one_version_are_refused() {
+    void two_different_jars_with_the_same_bundle_name_and_version_are_refused() {
         FeatureTask task = task(
                 feature("a", library("api", 1)), feature("b", library("api", 1).entry("new", "")));
         assertFails(runtime.prepare(task), "two different jars of bundle api 1.0.0");
     }
 
     @Test
-    void a_file_that_is_no_bundle_is_refused() {
+    void file_that_is_not_an_osgi_bundle_is_refused() {
         assertRefused(feature("a", "{}", Map.of("test:a:1", new byte[] {1})), "test:a:1 is not a valid jar");
         assertRefused(
                 feature("a", "{}", Map.of("test:a:1", TestJar.zip(Map.of("a", new byte[1])))), "is not an OSGi bundle");
     }
 
     @Test
-    void a_document_must_describe_its_feature() {
+    void document_whose_id_or_bundles_differ_from_the_feature_definition_is_refused() {
         FeatureDefinition real = feature("a", library("api", 1));
         assertRefused(
                 new FeatureDefinition("test:b:1", real.json(), real.bundles(), ""), "another ID or other bundles");

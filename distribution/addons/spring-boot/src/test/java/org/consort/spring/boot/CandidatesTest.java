@@ -105,7 +105,7 @@ class CandidatesTest {
     }
 
     @Test
-    void a_leader_that_stops_finishes_its_job_before_the_next_one_leads() throws Exception {
+    void stopping_leader_finishes_its_running_call_before_the_next_instance_leads() throws Exception {
         var context = applications.start(consort.group("a"), Billing.class);
         Billing a = context.getBean(Billing.class);
         await("a leads");
@@ -131,7 +131,7 @@ class CandidatesTest {
     }
 
     @Test
-    void a_call_can_close_its_own_context() {
+    void if_leader_method_can_close_its_own_application_context() {
         var context = applications.start("spring.lifecycle.timeout-per-shutdown-phase=1h", Billing.class);
 
         context.getBean(Billing.class).run(context::close);
@@ -156,7 +156,7 @@ class CandidatesTest {
     }
 
     @Test
-    void a_lazy_bean_leads_and_does_so_again_after_a_restart_of_its_context() throws Exception {
+    void lazy_bean_becomes_leader_and_leads_again_after_its_context_restarts() throws Exception {
         var context = applications.start("spring.main.lazy-initialization=true", Billing.class);
         await("local leads");
         context.stop();
@@ -175,7 +175,7 @@ class CandidatesTest {
     }
 
     @Test
-    void a_lazy_bean_whose_declared_type_hides_its_method_is_refused() {
+    void lazy_bean_whose_declared_type_lacks_its_leader_method_is_rejected() {
         var context = applications.start(consort.group("a"), Hidden.class);
 
         var failure = assertThrows(RuntimeException.class, () -> context.getBean("hidden"));
@@ -198,7 +198,7 @@ class CandidatesTest {
     }
 
     @Test
-    void a_scheduled_method_is_skipped_until_the_leader_dies() throws Exception {
+    void scheduled_method_is_skipped_on_a_follower_until_the_leader_dies() throws Exception {
         applications.start(consort.group("a"), Billing.class);
         await("a leads");
         applications.start(consort.group("b"), Reminder.class);
@@ -229,7 +229,7 @@ class CandidatesTest {
     }
 
     @Test
-    void calls_at_the_start_wait_for_the_election_whose_name_is_resolved() throws Exception {
+    void calls_during_startup_wait_for_the_election_and_placeholders_in_its_name_are_resolved() throws Exception {
         var context = applications.start("job=jobs consort.leader.timeout=1h", AtTheStart.class);
 
         await("ready");
@@ -241,7 +241,7 @@ class CandidatesTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void a_call_that_nobody_can_run_gives_up_with_a_warning(CapturedOutput output) {
+    void call_is_skipped_with_a_warning_if_no_leader_is_elected_within_the_timeout(CapturedOutput output) {
         var context = applications.start(ALONE + " consort.leader.timeout=10ms", Billing.class);
 
         assertFalse(runs(context.getBean(Billing.class)));
@@ -265,7 +265,7 @@ class CandidatesTest {
     }
 
     @Test
-    void jobs_without_a_leader_hold_up_others_only_once() throws Exception {
+    void scheduled_methods_wait_for_a_leader_only_once_and_do_not_delay_other_jobs_again() throws Exception {
         applications.start(ALONE + " consort.leader.timeout=500ms", TwoJobs.class);
 
         // If each round waited, this would take 200 s.
@@ -284,7 +284,7 @@ class CandidatesTest {
     }
 
     @Test
-    void an_asynchronous_method_is_part_of_the_term() throws Exception {
+    void async_method_is_interrupted_when_leadership_is_lost() throws Exception {
         var context = applications.start("consort.local=true", Billing.class, Background.class);
         await("local leads");
         context.getBean(Background.class).run();
@@ -350,7 +350,7 @@ class CandidatesTest {
     }
 
     @Test
-    void a_method_that_would_not_work_stops_the_start() {
+    void invalid_leader_or_if_leader_method_fails_the_application_startup() {
         assertAll(Stream.of(
                         Final.class,
                         Result.class,

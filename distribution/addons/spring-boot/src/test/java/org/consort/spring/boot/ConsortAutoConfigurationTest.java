@@ -43,7 +43,7 @@ class ConsortAutoConfigurationTest {
     private final Applications applications = new Applications();
 
     @Test
-    void two_local_contexts_share_nothing_and_say_so(CapturedOutput output) {
+    void two_applications_in_local_mode_share_no_state_and_log_a_warning(CapturedOutput output) {
         var first = applications.start("");
         var second = applications.start(MEMBER + "consort.local=true");
         for (var context : List.of(first, second)) {
@@ -85,7 +85,7 @@ class ConsortAutoConfigurationTest {
     }
 
     @Test
-    void the_application_starts_without_its_group_and_is_out_of_service() {
+    void application_starts_but_is_out_of_service_if_its_group_is_unreachable() {
         var context = applications.start(MEMBER);
 
         assertEquals("OUT_OF_SERVICE", context.getBean(Groups.class).status());
@@ -129,7 +129,7 @@ class ConsortAutoConfigurationTest {
     }
 
     @Test
-    void names_that_a_group_can_not_have_stay_apart() {
+    void different_application_names_with_invalid_characters_give_different_group_names() {
         assertNotEquals(
                 applications
                         .start("spring.application.name=a/b")
@@ -143,7 +143,7 @@ class ConsortAutoConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1:1,192.0.2.1:7800", "tcp@[2001:db8::1]:7800", "dns:192.0.2.1:7800"})
-    void remote_seeds_need_another_bind(String seeds, CapturedOutput output) {
+    void startup_fails_if_seeds_are_remote_but_the_node_binds_to_loopback(String seeds, CapturedOutput output) {
         assertThrows(RuntimeException.class, () -> applications.start(MEMBER + "consort.group.seeds=" + seeds));
 
         assertTrue(output.getAll().contains("Correct consort.transports.tcp.bind"), output::getAll);
@@ -157,7 +157,7 @@ class ConsortAutoConfigurationTest {
     }
 
     @Test
-    void a_further_group_is_monitored_but_not_the_default() {
+    void additional_group_bean_is_monitored_but_is_not_injected_by_default() {
         var context = applications.start("", SecondGroup.class);
 
         assertEquals("main", context.getBean(Group.class).name());
@@ -168,13 +168,13 @@ class ConsortAutoConfigurationTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"CONSORT_SEEDS", "CONSORT_GROUPS_SEEDS_0", "consrot.group.seeds", "spring.consort.group.seeds"})
-    void misspelt_seeds_do_not_give_each_instance_its_own_group(String name) {
+    void misspelt_seeds_property_is_rejected_instead_of_starting_in_local_mode(String name) {
         assertThrows(ConsortPropertyException.class, () -> bindVariable(name));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"CONSORT_GROUP_SEEDS", "CONSORT_GROUP_SEEDS_0", "CONSORT_HOME", "CASSANDRA_SEEDS"})
-    void other_variables_are_accepted(String name) {
+    void correct_seeds_variables_and_unrelated_environment_variables_are_accepted(String name) {
         bindVariable(name);
     }
 
@@ -210,7 +210,8 @@ class ConsortAutoConfigurationTest {
                 "transports.tcp.bind=192.0.2.1",
                 "transports.tpc.port=1"
             })
-    void a_wrong_property_stops_the_start_with_an_analysis_that_names_it(String property, CapturedOutput output) {
+    void invalid_property_fails_the_startup_with_a_failure_analysis_that_names_it(
+            String property, CapturedOutput output) {
         assertThrows(RuntimeException.class, () -> applications.start(MEMBER + "consort." + property));
 
         String name = Pattern.quote("consort." + property.substring(0, property.indexOf('=')));

@@ -94,7 +94,7 @@ class JsonEncodingTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Jackson2.class, Jackson3.class})
-    void beans_evolve_and_need_no_equals(Class<?> mapper) {
+    void stored_beans_can_gain_properties_and_be_replaced_without_an_equals_method(Class<?> mapper) {
         Group group = applications.start("", mapper).getBean(Group.class);
         var before = DistributedMap.of(group, "carts", String.class, Old.Cart.class);
         var after = DistributedMap.of(group, "carts", String.class, New.Cart.class);
@@ -116,7 +116,7 @@ class JsonEncodingTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Jackson2.class, Jackson3.class})
-    void a_record_gains_a_component_that_needs_jackson_and_the_bytes_choose_no_class(Class<?> mapper) {
+    void record_can_gain_a_json_encoded_component_and_stored_bytes_cannot_choose_a_class(Class<?> mapper) {
         Group group = applications.start("", mapper).getBean(Group.class);
         var before = DistributedMap.of(group, "orders", String.class, Old.Order.class);
         var after = DistributedMap.of(group, "orders", String.class, New.Order.class);
@@ -161,7 +161,7 @@ class JsonEncodingTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Jackson2.class, Jackson3.class})
-    void a_value_is_never_converted_or_stored_in_part(Class<?> mapper) {
+    void values_that_would_change_type_or_lose_data_in_json_are_rejected(Class<?> mapper) {
         Group group = applications.start("", mapper).getBean(Group.class);
         DistributedMap.of(group, "s", String.class, Counted.Stock.class).put("k", new Counted.Stock());
         ReadOnly partly = new ReadOnly();
@@ -182,7 +182,7 @@ class JsonEncodingTest {
     }
 
     @Test
-    void without_a_mapper_a_bean_is_refused_with_the_remedy() {
+    void without_a_jackson_mapper_a_bean_type_is_rejected_with_advice_to_add_one() {
         Group group = applications.start("").getBean(Group.class);
 
         assertRefused(

@@ -41,7 +41,7 @@ class MetadataTest {
     }
 
     @Test
-    void the_metadata_has_the_documented_settings() throws IOException {
+    void committed_ide_metadata_matches_the_documented_settings() throws IOException {
         add("consort.group.", "reference/configuration.md", "## A group", "### Policies");
         add("consort.group.", "operations/security-levels.md", "| setting |", "\n\n");
         add("consort.transports.tcp.", "reference/transports.md", "| `bind`", "## Aeron");

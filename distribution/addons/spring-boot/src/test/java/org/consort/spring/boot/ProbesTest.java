@@ -79,7 +79,7 @@ class ProbesTest {
     }
 
     @Test
-    void only_a_member_that_ends_unasked_fails_liveness() throws Exception {
+    void liveness_fails_if_the_member_halts_unexpectedly_but_not_if_it_leaves_on_request() throws Exception {
         var asked = applications.start(consort.group("a"), AVAILABILITY);
         consort.group("a").leave().join();
         var failed = applications.start("", AVAILABILITY);

@@ -25,7 +25,7 @@ class ConsortLockRegistryTest {
     }
 
     @Test
-    void any_string_is_a_reentrant_lock_that_excludes_other_members() throws Exception {
+    void any_string_key_gives_a_reentrant_lock_that_excludes_other_members() throws Exception {
         for (String key : List.of("invoice", "", "a\0b", "ü".repeat(128), "ü".repeat(129))) {
             registry("a").executeLocked(key, () -> {
                 assertFalse(registry("b").obtain(key).tryLock());
@@ -39,7 +39,7 @@ class ConsortLockRegistryTest {
 
     @Test
     @Tag("full")
-    void a_leader_initiator_gives_up_when_it_is_cut_off_and_can_lead_again() {
+    void leader_initiator_loses_leadership_when_partitioned_and_can_lead_again() {
         var a = new LockRegistryLeaderInitiator(registry("a"), new DefaultCandidate("a", "leader"));
         var b = new LockRegistryLeaderInitiator(registry("b"), new DefaultCandidate("b", "leader"));
         try {

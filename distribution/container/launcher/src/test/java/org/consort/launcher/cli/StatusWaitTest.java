@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StatusWaitTest {
 
     @Test
-    void the_socket_that_a_killed_container_has_left_does_not_end_the_wait(@TempDir Path home) throws IOException {
+    void stale_socket_of_a_killed_container_does_not_end_the_wait_early(@TempDir Path home) throws IOException {
         Files.createDirectories(home.resolve("run"));
         try (ServerSocketChannel killed = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             killed.bind(UnixDomainSocketAddress.of(new AdminSocket(home).file()));

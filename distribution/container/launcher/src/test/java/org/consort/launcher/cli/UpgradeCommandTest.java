@@ -53,7 +53,7 @@ class UpgradeCommandTest {
     }
 
     @Test
-    void a_node_that_does_not_answer_is_upgraded_only_by_force() throws IOException {
+    void upgrade_of_an_unresponsive_node_requires_force() throws IOException {
         writePid();
         try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             socket.bind(UnixDomainSocketAddress.of(new AdminSocket(home).file()));
@@ -70,14 +70,14 @@ class UpgradeCommandTest {
     }
 
     @Test
-    void a_node_that_is_stuck_in_its_start_can_be_upgraded() throws IOException {
+    void node_that_is_stuck_during_startup_can_be_upgraded_without_force() throws IOException {
         writePid();
         assertFails(UNPACKS);
     }
 
     /** Any user can start a process that looks like a container of the distribution. */
     @Test
-    void a_named_pipe_in_the_place_of_a_process_id_does_not_block_an_upgrade() throws Exception {
+    void pid_file_that_is_a_named_pipe_does_not_block_an_upgrade() throws Exception {
         assertEquals(
                 0,
                 new ProcessBuilder("mkfifo", home + "/run/consort.pid").start().waitFor());

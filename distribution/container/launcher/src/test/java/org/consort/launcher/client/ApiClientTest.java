@@ -24,7 +24,7 @@ class ApiClientTest {
     }
 
     @Test
-    void a_delete_without_a_response_is_not_sent_again() throws IOException {
+    void delete_request_without_a_response_is_not_retried() throws IOException {
         AtomicInteger received = new AtomicInteger();
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         server.createContext("/", exchange -> {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ContainerProcessTest {
 
     @Test
-    void the_options_in_etc_override_the_built_in_ones(@TempDir Path home) throws IOException {
+    void jvm_options_in_etc_override_the_built_in_options(@TempDir Path home) throws IOException {
         Path etc = Files.createDirectory(home.resolve("etc"));
         Files.writeString(etc.resolve("jvm.options"), "# -Xmx1g\r\n-Xmx2g # the heap\n#\n\n-Da=b#c -Xss1m");
 
@@ -32,7 +32,7 @@ class ContainerProcessTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void a_container_that_died_does_not_run_though_its_parent_has_not_asked_how(@TempDir Path home)
+    void zombie_container_process_is_not_reported_as_running(@TempDir Path home)
             throws IOException, InterruptedException {
         // The shell becomes a 'sleep', which never waits for its children, so the child stays a zombie.
         Process parent = new ProcessBuilder(

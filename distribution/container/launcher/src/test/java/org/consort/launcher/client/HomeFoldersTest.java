@@ -22,7 +22,7 @@ class HomeFoldersTest {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no such permissions")
-    void only_the_containers_user_can_read_what_it_writes() throws IOException {
+    void new_folders_are_owner_only_and_existing_permissions_are_kept() throws IOException {
         HomeFolders.create(home);
 
         for (String folder : new String[] {"log", "run", "cache", "data"}) {

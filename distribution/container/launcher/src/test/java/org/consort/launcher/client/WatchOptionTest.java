@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class WatchOptionTest {
 
     @Test
-    void only_a_plain_command_is_repeated() {
+    void watch_applies_only_to_a_single_command_that_ends_with_the_option() {
         assertTrue(WatchOption.isWanted("group members 'a b' --watch "));
         for (String once : new String[] {
             "group members",
@@ -28,7 +28,7 @@ class WatchOptionTest {
     }
 
     @Test
-    void what_is_refused_is_asked_once() throws IOException {
+    void command_that_fails_on_its_first_run_is_not_repeated() throws IOException {
         AtomicInteger asked = new AtomicInteger();
 
         int code = WatchOption.until(Optional.empty(), () -> {

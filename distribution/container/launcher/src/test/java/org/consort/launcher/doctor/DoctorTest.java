@@ -108,7 +108,7 @@ class DoctorTest {
     }
 
     @Test
-    void nothing_is_wrong_with_a_node_that_could_join() throws Exception {
+    void reports_no_problem_for_a_node_that_could_join() throws Exception {
         String a = member("a", System.currentTimeMillis(), "main");
         node(freeAddress(), a);
 
@@ -117,14 +117,14 @@ class DoctorTest {
     }
 
     @Test
-    void a_name_that_another_live_node_has() throws Exception {
+    void reports_a_node_name_that_another_live_node_uses() throws Exception {
         node(freeAddress(), member("d", System.currentTimeMillis(), "main"));
 
         assertFinds("another node named 'd'", "org.consort.node.cfg");
     }
 
     @Test
-    void a_running_node_is_not_taken_for_another_node_however_its_seed_is_written() throws Exception {
+    void running_node_is_not_reported_as_its_own_duplicate_however_its_seed_is_written() throws Exception {
         String own = member("d", System.currentTimeMillis(), "main");
         String named = own.replace("127.0.0.1", "localhost");
         Path file = Files.writeString(home.resolve("seeds"), "\ufefftcp@" + own + " # this node\n");
@@ -137,7 +137,7 @@ class DoctorTest {
     }
 
     @Test
-    void seeds_are_looked_up_as_the_node_does() throws Exception {
+    void dns_and_file_seeds_are_resolved_in_the_same_way_as_by_a_node() throws Exception {
         String a = member("a", System.currentTimeMillis(), "main");
         node(freeAddress());
         String seeds = "seeds = tcp@dns:" + a.replace("127.0.0.1", "localhost") + ", file:" + home.resolve("none");
@@ -148,7 +148,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_node_does_not_wait_for_the_first_of_the_seeds_that_are_looked_up() throws Exception {
+    void unreachable_first_seed_is_not_reported_if_the_seeds_come_from_dns() throws Exception {
         node(freeAddress());
         write("org.consort.group-main", "name = main", "seeds = dns:" + freeAddress(), "bootstrap.quorum = 1");
 
@@ -156,7 +156,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_member_of_a_protected_group_is_greeted_with_the_secret() throws Exception {
+    void probe_of_a_protected_group_authenticates_with_the_configured_secret() throws Exception {
         Path secrets = Files.writeString(home.resolve("secrets"), "k1 = 0123456789abcdef0123456789abcdef\n");
         Files.setPosixFilePermissions(secrets, PosixFilePermissions.fromString("rw-------"));
         Map<String, String> group = Map.of("name", "main", "security", "encrypted", "security.secrets", "" + secrets);
@@ -173,7 +173,7 @@ class DoctorTest {
     }
 
     @Test
-    void files_that_the_launcher_cannot_read() throws Exception {
+    void reports_invalid_container_properties_and_logback_xml() throws Exception {
         node(freeAddress(), member("a", System.currentTimeMillis(), "main"));
         Path properties = Files.writeString(home.resolve("etc/container.properties"), "x = C:\\users\n");
         assertFinds("container.properties can't be read");
@@ -183,7 +183,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_port_that_another_process_has_and_whose_it_is() throws Exception {
+    void reports_a_port_in_use_and_identifies_the_node_that_uses_it() throws Exception {
         String a = member("a", System.currentTimeMillis(), "main");
         node(a, a);
 
@@ -192,7 +192,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_port_of_datagrams_that_another_process_has() throws Exception {
+    void reports_a_udp_port_that_another_process_uses() throws Exception {
         try (DatagramSocket other = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0))) {
             node(freeAddress(), member("a", System.currentTimeMillis(), "main"));
             write("org.consort.transport.aeron-main", "port = " + other.getLocalPort());
@@ -202,7 +202,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_port_of_the_http_api_that_another_process_has() throws Exception {
+    void reports_an_http_port_that_another_process_uses() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             node(freeAddress(), member("a", System.currentTimeMillis(), "main"));
             write("org.consort.http", "port = " + other.getLocalPort());
@@ -212,7 +212,7 @@ class DoctorTest {
     }
 
     @Test
-    void an_address_that_is_not_this_machines() throws Exception {
+    void reports_a_bind_address_that_does_not_belong_to_this_machine() throws Exception {
         node(freeAddress(), member("a", System.currentTimeMillis(), "main"));
         write("org.consort.transport.tcp-main", "bind = 192.0.2.1", "port = 7800");
 
@@ -220,7 +220,7 @@ class DoctorTest {
     }
 
     @Test
-    void seeds_that_a_node_on_the_loopback_can_not_serve() throws Exception {
+    void reports_a_node_that_listens_on_loopback_but_has_remote_seeds() throws Exception {
         String a = member("a", System.currentTimeMillis(), "main");
         node(freeAddress(), a, "192.0.2.1:7800");
 
@@ -232,7 +232,7 @@ class DoctorTest {
     }
 
     @Test
-    void nobody_who_would_bootstrap_the_group() throws Exception {
+    void reports_that_the_first_seed_that_must_bootstrap_the_group_is_not_running() throws Exception {
         String first = freeAddress();
         String own = freeAddress();
         node(own, first, own);
@@ -241,7 +241,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_node_with_a_log_waits_for_others_and_never_begins_anew() throws Exception {
+    void unreachable_first_seed_is_not_reported_for_a_node_that_has_a_log() throws Exception {
         String own = freeAddress();
         node(own, freeAddress(), own);
         Files.createDirectories(home.resolve("data/log-main"));
@@ -251,14 +251,14 @@ class DoctorTest {
     }
 
     @Test
-    void a_seed_that_is_no_address() throws Exception {
+    void reports_a_seed_that_is_not_a_valid_address() throws Exception {
         node(freeAddress(), "127.0.0.1:78O0");
 
         assertFinds("'127.0.0.1:78O0' is not a valid address", "correct 'seeds' in etc/org.consort.group-main.cfg");
     }
 
     @Test
-    void a_seed_that_accepts_and_says_nothing() throws Exception {
+    void reports_a_seed_that_accepts_connections_but_never_answers() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             node(freeAddress(), "127.0.0.1:" + silent.getLocalPort());
             write("org.consort.transport.tcp-main", "port = 0", "handshake.ms = 100");
@@ -268,7 +268,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_seed_that_is_no_node_or_of_another_version() throws Exception {
+    void reports_a_seed_that_speaks_another_protocol_as_incompatible() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             answer(other, "HTTP/1.1 400 Bad Request\r\n\r\n");
             node(freeAddress(), "127.0.0.1:" + other.getLocalPort());
@@ -278,7 +278,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_group_that_is_protected_where_this_node_is_not() throws Exception {
+    void reports_denied_access_if_the_group_is_encrypted_but_this_node_is_not() throws Exception {
         String a = encryptedMember();
         node(freeAddress(), a);
 
@@ -286,7 +286,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_secret_that_others_can_read_or_that_is_not_there() throws Exception {
+    void reports_a_secrets_file_that_is_missing_or_world_readable_or_has_the_wrong_secret() throws Exception {
         node(freeAddress(), encryptedMember());
         Path group = home.resolve("etc/org.consort.group-main.cfg");
         Files.writeString(group, Files.readString(group) + "security = encrypted\nsecurity.secrets = secrets\n");
@@ -301,7 +301,7 @@ class DoctorTest {
     }
 
     @Test
-    void clocks_that_differ() throws Exception {
+    void reports_a_member_clock_that_is_ahead_and_a_local_clock_that_was_set_back() throws Exception {
         node(freeAddress(), member("a", System.currentTimeMillis() + HOUR_MILLIS, "main"));
         assertFinds("the clock of a is 3", "ahead of this machine's", "NTP");
 
@@ -313,7 +313,7 @@ class DoctorTest {
     }
 
     @Test
-    void the_time_in_a_members_http_response() throws Exception {
+    void detects_clock_skew_from_the_date_header_of_a_members_http_response() throws Exception {
         try (ServerSocket http = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             answer(http, "HTTP/1.1 404 Not Found\r\nDate: Sat, 01 Jan 2000 00:00:00 GMT\r\nContent-Length: 0\r\n\r\n");
             node(freeAddress());
@@ -328,7 +328,7 @@ class DoctorTest {
     }
 
     @Test
-    void typing_errors_in_the_group_of_a_stopped_node() throws Exception {
+    void reports_typos_in_the_group_configuration_of_a_stopped_node() throws Exception {
         node(freeAddress());
         write("org.consort.group-main", "name = main", "seds = x");
         assertFinds("unknown setting 'seds'; closest match: 'seeds'");
@@ -342,7 +342,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_byte_order_mark_and_a_comment_in_latin_1_are_fine_but_such_a_value_is_not() throws Exception {
+    void byte_order_mark_and_latin_1_comment_are_accepted_but_a_latin_1_value_is_reported() throws Exception {
         node(freeAddress());
         write("org.consort.node", "\ufeffname = d");
         Path group = home.resolve("etc/org.consort.group-main.cfg");
@@ -354,7 +354,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_setting_that_nobody_knows() throws Exception {
+    void reports_an_unknown_transport_setting_with_the_closest_match() throws Exception {
         node(freeAddress(), member("a", System.currentTimeMillis(), "main"));
         write("org.consort.transport.tcp-main", "prot = 7800", "port = 0");
 
@@ -362,7 +362,7 @@ class DoctorTest {
     }
 
     @Test
-    void what_a_running_container_complains_of_comes_with_a_remedy() {
+    void problems_reported_by_a_running_container_get_matching_remedies() {
         List<Finding> found = RunningChecks.read("""
                 {"running":true,"problems":["org.consort.group: waits for org.consort.spi.protocol.ProtocolFactory"],
                 "groups":[{"group":"main","state":"ACTIVE","why":""},{"group":"x","state":"JOINING","why":"a node with the same name as this node"}]}""");

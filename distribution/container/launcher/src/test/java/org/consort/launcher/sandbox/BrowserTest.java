@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class BrowserTest {
 
     @Test
-    void only_who_sits_at_a_desktop_is_shown_a_page() {
+    void browser_is_opened_only_on_a_local_desktop() {
         assertEquals(Optional.of(new Browser("xdg-open")), Browser.at(Map.of("DISPLAY", ":0"), "Linux"));
         assertEquals(Optional.of(new Browser("open")), Browser.at(Map.of(), "Mac OS X"));
         assertEquals(Optional.empty(), Browser.at(Map.of(), "Linux"));

@@ -20,7 +20,7 @@ class SeedsTest {
 
     /** Like localhost where the node listens at 127.0.0.1. */
     @Test
-    void the_first_seed_may_be_this_node_under_another_name() {
+    void node_recognizes_itself_as_the_first_seed_under_another_host_name() {
         seeds.configure(List.of("localhost:7800"), Map.of());
         seeds.newRound(0);
         seeds.refused("localhost:7800", ConnectFailure.SELF, "this node");
@@ -29,7 +29,7 @@ class SeedsTest {
     }
 
     @Test
-    void a_node_that_has_told_another_one_that_it_bootstraps_nothing_waits_for_the_next_round() {
+    void node_that_has_told_a_peer_that_it_will_not_bootstrap_waits_for_the_next_round() {
         seeds.configure(List.of("127.0.0.1:7800", "b:7800"), Map.of());
         seeds.newRound(0);
         seeds.refused("b:7800", ConnectFailure.SILENT, "no route");
@@ -46,7 +46,7 @@ class SeedsTest {
 
     /** Containers return at other addresses each time. */
     @Test
-    void addresses_of_nodes_that_are_gone_make_room_for_others() {
+    void stale_candidate_addresses_are_evicted_to_make_room_for_new_addresses() {
         seeds.configure(List.of("127.0.0.1:7800"), Map.of());
         List<String> gone = IntStream.range(0, 300)
                 .mapToObj(i -> "10.0.0.1:" + (10_000 + i))
@@ -63,7 +63,7 @@ class SeedsTest {
 
     /** A pod with a wrong secret must not bootstrap an empty group and become ready. */
     @Test
-    void last_survivor_gives_up_a_silent_address_but_not_a_node_that_denies_access() {
+    void last_survivor_stops_waiting_for_a_silent_seed_but_not_for_one_that_denies_access() {
         assertEquals(Unheard.NOBODY, unheardUnderLastSurvivor(ConnectFailure.SILENT));
         assertEquals(WAITS_FOR_B, unheardUnderLastSurvivor(ConnectFailure.DENIED));
     }
@@ -74,7 +74,7 @@ class SeedsTest {
 
     /** Without a route, each attempt fails at once. */
     @Test
-    void last_survivor_does_not_give_up_an_address_after_many_quick_rounds() {
+    void last_survivor_stops_waiting_for_a_seed_after_a_time_and_not_after_many_quick_rounds() {
         Seeds lookedUp = lastSurvivor();
         assertEquals(WAITS_FOR_B, search(lookedUp, ConnectFailure.SILENT, 0, 7_000));
         assertEquals(Unheard.NOBODY, search(lookedUp, ConnectFailure.SILENT, 7_000, 10_000));
@@ -88,7 +88,7 @@ class SeedsTest {
     }
 
     @Test
-    void last_survivor_does_not_give_up_a_former_member_that_is_listed_and_denies_access() {
+    void last_survivor_keeps_waiting_for_a_former_member_that_is_a_seed_and_denies_access() {
         Seeds lookedUp = lastSurvivor();
         lookedUp.addCandidate("b:7800");
         assertEquals(WAITS_FOR_B, search(lookedUp, ConnectFailure.DENIED, 0, 20_000));

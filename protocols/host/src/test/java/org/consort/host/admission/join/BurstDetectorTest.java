@@ -16,26 +16,26 @@ class BurstDetectorTest {
     private long nowNanos;
 
     @Test
-    void a_burst_that_fits_the_recent_log_is_kept() {
+    void burst_that_fits_into_the_recent_log_is_not_an_overflow() {
         assertEquals(0, write(256, 5000));
     }
 
     @Test
-    void a_rate_at_which_the_log_covers_a_suspicion_timeout_is_kept_forever() {
+    void sustained_rate_at_which_the_log_covers_a_suspicion_timeout_is_never_an_overflow() {
         detector = new BurstDetector(2048 * MIB, SUSPICION_NANOS, 0);
 
         assertEquals(0, write(50_000, 1000));
     }
 
     @Test
-    void a_small_log_is_kept_while_copying_is_cheap() {
+    void low_write_rate_is_not_an_overflow_even_with_a_small_recent_log() {
         detector = new BurstDetector(MIB, SUSPICION_NANOS, 0);
 
         assertEquals(0, write(5000, 100));
     }
 
     @Test
-    void a_long_burst_is_not_kept_but_what_follows_it_is() {
+    void long_burst_is_an_overflow_but_the_slower_writes_after_it_are_not() {
         assertTrue(write(5000, 700) > 4600 * MIB);
 
         nowNanos += TimeUnit.MILLISECONDS.toNanos(10);

@@ -24,7 +24,8 @@ class MemberEndTest {
         "DIVERGED, RESCUE, RESCUE, RESCUE",
         "FAILED, RESCUE, RESCUE, RESCUE"
     })
-    void a_sound_state_is_dropped_only_on_request(End cause, Fate trusted, Fate distrusted, Fate handedOver) {
+    void trusted_state_is_dropped_only_when_the_user_asks_to_leave(
+            End cause, Fate trusted, Fate distrusted, Fate handedOver) {
         assertEquals(List.of(trusted, trusted, distrusted, handedOver), fates(cause, Request.NONE));
         assertEquals(List.of(trusted, trusted, distrusted, handedOver), fates(cause, Request.SUSPEND));
         assertEquals(List.of(Fate.DROP, Fate.DROP, Fate.DROP, Fate.DROP), fates(cause, Request.LEAVE));

@@ -31,7 +31,8 @@ class RecoveryPolicyTest {
     /** Node a has applied 100 entries and stored 110. Node b has applied more, but can't read its log. */
     @ParameterizedTest
     @CsvSource({"105, 1, a", "110, 1, a", "111, 1, b", "105, 2, b", "100, 2, a"})
-    void an_unread_log_prevails_only_if_no_readable_one_has_its_state(long index, long termId, String winner) {
+    void node_with_an_unreadable_log_wins_only_if_no_readable_log_contains_its_state(
+            long index, long termId, String winner) {
         Offer readable = offer(100, List.of(1L, 110L), 110, 1);
         Offer unread = offer(index, List.of(), index, termId);
 
@@ -39,7 +40,7 @@ class RecoveryPolicyTest {
     }
 
     @Test
-    void an_unread_log_never_prevails_over_a_node_that_has_applied_more() {
+    void node_with_an_unreadable_log_never_wins_over_a_node_that_has_applied_more() {
         assertEquals(
                 "b",
                 forced(
@@ -120,7 +121,8 @@ class RecoveryPolicyTest {
         ACTIVE size=1         | ACTIVE size=2 origin=2     |                 |                  | REFUSE
         ACTIVE size=1         | ACTIVE size=2 origin=2 forces=1 |                 |                  | REFUSE
         """)
-    void the_table(String own, String other, String unheard, Force force, Action expected) {
+    void recovery_decisions_match_the_decision_table(
+            String own, String other, String unheard, Force force, Action expected) {
         Unheard missing = Unheard.NOBODY;
         if (unheard != null) {
             missing = NAMES.contains(unheard)
@@ -194,7 +196,7 @@ class RecoveryPolicyTest {
     }
 
     @Test
-    void no_copy_defers_if_one_without_a_tail_would_then_prevail() {
+    void node_does_not_defer_to_a_longer_log_if_a_copy_without_a_log_tail_would_then_win() {
         StateCopy own = copy("RETAINED index=10");
         StateCopy longer = copy("RETAINED index=5 tail=2");
         for (int index : new int[] {4, 5, 6}) {
@@ -207,7 +209,7 @@ class RecoveryPolicyTest {
     }
 
     @Test
-    void two_sides_never_both_yield_and_of_one_group_in_memory_one_does() {
+    void two_sides_never_both_yield_and_exactly_one_side_of_an_in_memory_group_yields() {
         List<String> sides = new ArrayList<>(List.of("ACTIVE size=1", "BLOCKED size=1"));
         for (String variant :
                 List.of("size=2", "forces=1", "entries=0", "minorities=2", "number=2", "origin=2", "durable")) {

@@ -42,7 +42,7 @@ class ChunkTransferTest {
     }
 
     @Test
-    void a_spool_gives_back_what_was_written_from_memory_and_from_its_file() throws IOException {
+    void spool_returns_the_written_bytes_from_memory_and_from_its_file() throws IOException {
         byte[] all = bytes(12_345_678);
         try (Spool spool = new Spool(new DataDirectory(directory))) {
             spool.write(all, 0, 10_000_000);
@@ -61,7 +61,7 @@ class ChunkTransferTest {
     }
 
     @Test
-    void parts_come_back_one_by_one_even_if_one_is_not_read_to_its_end() throws IOException {
+    void framed_stream_parts_are_read_separately_even_if_one_is_only_partly_read() throws IOException {
         byte[] first = bytes(200_000);
         byte[] third = bytes(10);
         ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -79,7 +79,7 @@ class ChunkTransferTest {
     }
 
     @Test
-    void a_stream_arrives_whole_over_a_link_that_loses_and_repeats() throws IOException {
+    void snapshot_and_log_arrive_complete_over_a_link_that_loses_and_duplicates_chunks() throws IOException {
         byte[] snapshot = bytes(3_000_000);
         Lossy link = new Lossy();
         link.out.snapshot().write(snapshot);
@@ -122,7 +122,7 @@ class ChunkTransferTest {
     }
 
     @Test
-    void a_log_follows_an_empty_snapshot() {
+    void log_records_are_transferred_after_an_empty_snapshot() {
         Lossy link = new Lossy();
         link.out.snapshotWritten();
         link.pump();

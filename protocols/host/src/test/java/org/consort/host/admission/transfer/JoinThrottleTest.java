@@ -29,12 +29,12 @@ class JoinThrottleTest {
     }
 
     @Test
-    void a_joiner_that_is_twice_as_fast_as_the_log_limits_nothing() {
+    void writers_are_not_throttled_if_the_joiner_is_twice_as_fast_as_the_log() {
         assertEquals(UNLIMITED, run(100, 100_000, 50_000));
     }
 
     @Test
-    void a_joiner_that_follows_the_log_limits_nothing() {
+    void writers_are_not_throttled_once_the_joiner_has_caught_up() {
         hasCaughtUp = true;
         assertEquals(UNLIMITED, run(100, 100_000, 100_000));
     }
@@ -51,18 +51,18 @@ class JoinThrottleTest {
     }
 
     @Test
-    void a_joiner_that_is_far_behind_gets_three_quarters_as_soon_as_its_speed_is_known() {
+    void writers_get_a_quarter_of_the_speed_of_a_far_behind_joiner_as_soon_as_it_is_measured() {
         assertEquals(UNLIMITED, run(2, 100_000, 10_000_000));
         assertEquals(25_000, run(1, 100_000, 10_000_000));
     }
 
     @Test
-    void the_limit_is_never_below_the_configured_one() {
+    void throttle_limit_is_never_below_the_configured_minimum() {
         assertEquals(LEAST, run(10, 100, 100_000));
     }
 
     @Test
-    void a_joiner_that_hangs_limits_nothing() {
+    void writers_are_not_throttled_for_a_joiner_that_makes_no_progress() {
         run(10, 100_000, 100_000);
         assertEquals(UNLIMITED, run(5, 0, 50_000));
     }

@@ -32,7 +32,7 @@ class LateChunksTest {
     private final Deque<Credit> toSponsor = new ArrayDeque<>();
 
     @Test
-    void a_joiner_catches_up_whatever_came_late() throws IOException {
+    void joiner_catches_up_no_matter_which_chunks_are_delayed() throws IOException {
         List<String> behind = new ArrayList<>();
         for (int bytes : new int[] {60_000, 100_000, 120_000}) {
             for (int burst = 2; burst <= 5; burst++) {
@@ -49,7 +49,7 @@ class LateChunksTest {
     }
 
     @Test
-    void a_credit_counts_although_the_sponsor_has_gone_back_to_repeat_chunks() throws IOException {
+    void late_credit_is_honored_after_the_sponsor_has_rewound_to_retransmit_chunks() throws IOException {
         ChunkSender out = sponsor();
         out.snapshot().write(new byte[1000]);
         out.snapshotWritten();

@@ -75,7 +75,7 @@ class LogTailTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-    void what_a_slow_joiner_has_yet_to_get_comes_whole_from_spool_and_memory(int seed) throws IOException {
+    void slow_joiner_receives_the_complete_log_tail_from_the_spool_and_from_memory(int seed) throws IOException {
         Random random = new Random(seed);
         ChunkSender out = new ChunkSender(group::add, () -> 0, chunk -> take(chunk, random), LIMITS, tail(1 << 20));
         out.snapshot().write(new byte[SNAPSHOT]);
@@ -114,7 +114,7 @@ class LogTailTest {
     }
 
     @Test
-    void a_tail_ends_where_its_bounds_are() {
+    void transfer_fails_when_the_log_tail_exceeds_its_memory_limit_or_its_total_limit() {
         Random random = new Random(1);
         ChunkSender stuck = new ChunkSender(group::add, () -> 0, chunk -> false, LIMITS, tail(1 << 30));
         int appended = 0;

@@ -22,7 +22,7 @@ class RecentLogTest {
     private long last;
 
     @Test
-    void it_continues_from_each_position_that_it_went_through_and_from_no_other() {
+    void log_can_be_read_from_each_position_it_contains_but_not_with_a_wrong_digest() {
         append(100, 300);
 
         for (long index = 0; index <= 100; index++) {
@@ -34,7 +34,7 @@ class RecentLogTest {
     }
 
     @Test
-    void the_oldest_records_make_room() {
+    void oldest_records_are_evicted_when_the_size_limit_is_reached() {
         append(1000, 300);
 
         long first = log.firstIndex();
@@ -44,7 +44,7 @@ class RecentLogTest {
     }
 
     @Test
-    void a_block_above_the_limit_leaves_no_gap() {
+    void block_larger_than_the_limit_discards_all_earlier_records_instead_of_leaving_a_gap() {
         append(3, 300);
         append(1, LIMIT_BYTES);
         append(3, 300);
@@ -54,7 +54,7 @@ class RecentLogTest {
     }
 
     @Test
-    void trimming_keeps_what_follows_the_index_and_releases_the_rest() {
+    void trim_keeps_the_records_after_the_index_and_releases_earlier_records() {
         append(100, 300);
 
         log.trim(60);

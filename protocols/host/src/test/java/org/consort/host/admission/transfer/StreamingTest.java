@@ -67,7 +67,7 @@ class StreamingTest {
     }
 
     @Test
-    void the_writer_does_not_wait_long_for_a_joiner_that_has_stopped() throws Exception {
+    void snapshot_writer_spools_to_a_file_instead_of_waiting_for_a_stalled_joiner() throws Exception {
         Transfer transfer = new Transfer(1_000_000, Integer.MAX_VALUE);
         transfer.write().get();
         assertEquals(1, spools.get());
@@ -77,7 +77,7 @@ class StreamingTest {
     }
 
     @Test
-    void only_what_was_on_its_way_is_sent_again_after_a_loss() throws Exception {
+    void only_the_bytes_in_flight_are_retransmitted_after_a_lost_chunk() throws Exception {
         Transfer transfer = new Transfer(FOREVER, 100);
         Future<?> writer = transfer.write();
         assertArrayEquals(state, transfer.snapshot().readAllBytes());
@@ -87,7 +87,7 @@ class StreamingTest {
     }
 
     @Test
-    void the_end_of_a_transfer_stops_the_writer_and_the_reader() throws Exception {
+    void closing_a_transfer_fails_its_blocked_writer_and_reader() throws Exception {
         Transfer transfer = new Transfer(FOREVER, Integer.MAX_VALUE);
         Future<?> writer = transfer.write();
         InputStream snapshot = transfer.snapshot();
@@ -102,7 +102,7 @@ class StreamingTest {
     }
 
     @Test
-    void a_sponsor_that_ignores_the_window_does_not_overwrite_what_was_not_read() {
+    void chunk_beyond_the_receive_window_is_rejected_instead_of_overwriting_unread_data() {
         ChunkReceiver in = new Transfer(0, 0).in;
         in.chunk(new Chunk(0, WINDOW, Chunk.UNKNOWN, 0, ByteBuffer.allocate(WINDOW)));
         Chunk excess = new Chunk(WINDOW, WINDOW + 1, Chunk.UNKNOWN, 0, ByteBuffer.allocate(1));

@@ -30,7 +30,7 @@ class PauseMeterTest {
     }
 
     @Test
-    void the_time_between_the_epochs_counts_like_any_other() {
+    void gap_between_the_old_and_the_new_epoch_counts_towards_the_pause() {
         meter.proposed(0);
         meter.delivered(10_000);
         meter.changed(CHANGE);
@@ -39,7 +39,7 @@ class PauseMeterTest {
     }
 
     @Test
-    void a_proposal_that_falls_leaves_no_pause() {
+    void abandoned_stack_proposal_records_no_pause() {
         meter.proposed(0);
         meter.abandoned();
         assertFalse(meter.isWatching());
@@ -47,7 +47,7 @@ class PauseMeterTest {
     }
 
     @Test
-    void a_proposal_that_falls_between_the_epochs_does_not_end_the_watch() {
+    void proposal_abandoned_after_the_stack_has_changed_does_not_end_the_measurement() {
         meter.proposed(0);
         meter.changed(CHANGE);
         meter.abandoned();
@@ -56,7 +56,7 @@ class PauseMeterTest {
     }
 
     @Test
-    void a_histogram_tells_how_many_pauses_were_how_long() {
+    void statistics_report_the_count_percentiles_and_histogram_of_the_pauses() {
         GroupCounters counters = new GroupCounters();
         assertEquals("0", described(counters).get("stack.pause.count"));
         for (long micros : List.of(300, 900, 1500, 4000, 9000, 70_000, 2_000_000)) {

@@ -27,14 +27,14 @@ class CongestionWindowTest {
 
     @ParameterizedTest
     @CsvSource({"8, 1", "20, 1", "100, 1", "1000, 1", "8, 100", "100, 100"})
-    void fills_a_link_and_keeps_its_queue_short(long megabits, long tripMillis) {
+    void window_saturates_the_link_and_keeps_its_queue_short(long megabits, long tripMillis) {
         double share = run(megabits, tripMillis, 20);
         assertTrue(share > 0.9, "used " + share);
         assertTrue(longestQueueNanos < (40 + tripMillis / 4) * MILLI, "queued for " + longestQueueNanos);
     }
 
     @Test
-    void shortens_the_queue_when_the_link_becomes_slower() {
+    void window_shrinks_the_queue_when_the_link_becomes_slower() {
         run(100, 1, 2);
         run(8, 1, 2);
         assertTrue(run(8, 1, 5) > 0.9);
@@ -42,7 +42,7 @@ class CongestionWindowTest {
     }
 
     @Test
-    void is_not_starved_by_a_delay_that_others_cause() {
+    void sender_is_not_starved_by_a_delay_that_other_traffic_causes() {
         run(100, 1, 2);
         run(100, 100, 4);
         double share = run(100, 100, 5);
@@ -51,7 +51,7 @@ class CongestionWindowTest {
 
     /** The group's own traffic delays the answers, except in a lucky moment occasionally. */
     @Test
-    void is_faster_than_a_busy_group_and_still_limits_its_queue() {
+    void transfer_outpaces_the_log_of_a_busy_group_and_still_limits_its_queue() {
         logMegabits = 100;
         for (int i = 0; i < 5; i++) {
             run(1000, 1, 1);

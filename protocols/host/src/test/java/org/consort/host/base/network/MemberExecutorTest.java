@@ -54,7 +54,7 @@ class MemberExecutorTest {
     }
 
     @Test
-    void a_turn_that_the_old_thread_never_runs_is_scheduled_again() {
+    void queued_tasks_run_on_the_new_thread_if_the_old_thread_never_runs_them() {
         openOn(first);
         MemberExecutor executor = new MemberExecutor(channel, Runnable::run);
         executor.execute(task("1"));
@@ -64,7 +64,7 @@ class MemberExecutorTest {
     }
 
     @Test
-    void a_turn_that_the_old_thread_runs_late_runs_no_task_there() {
+    void stale_wakeup_on_the_old_thread_runs_no_task_on_that_thread() {
         openOn(first);
         MemberExecutor executor = new MemberExecutor(channel, Runnable::run);
         executor.wake();
@@ -77,7 +77,7 @@ class MemberExecutorTest {
     }
 
     @Test
-    void a_member_arrives_after_its_waiting_tasks_even_on_a_transport_that_is_being_replaced() {
+    void arrival_task_of_a_move_runs_after_the_queued_tasks_even_during_a_transport_update() {
         MemberExecutor executor = new MemberExecutor(first, Runnable::run);
         executor.execute(task("1"));
         executor.moveTo(channel, task("arrival"));
@@ -108,7 +108,7 @@ class MemberExecutorTest {
     }
 
     @Test
-    void a_call_after_the_arrival_does_not_overtake_one_that_was_handed_over() {
+    void direct_call_after_a_move_does_not_overtake_a_call_queued_from_the_old_thread() {
         MemberExecutor executor = new MemberExecutor(first, Runnable::run);
         CrossThreadChannel far =
                 new CrossThreadChannel(second, new CrossThreadHandler(new ChannelHandler() {}, executor), false);

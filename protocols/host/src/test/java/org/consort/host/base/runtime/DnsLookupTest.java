@@ -21,7 +21,7 @@ class DnsLookupTest {
     private volatile int lastByte = 1;
 
     @Test
-    void it_follows_the_search_list_and_caches_nothing() throws Exception {
+    void lookup_follows_the_dns_search_list_and_caches_nothing() throws Exception {
         try (DatagramSocket server = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
             new Thread(() -> serve(server)).start();
             DnsLookup lookup = new DnsLookup("dns://127.0.0.1:" + server.getLocalPort(), OF_A_POD, List.of());
@@ -35,7 +35,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void a_name_with_enough_dots_is_tried_first() {
+    void name_with_at_least_ndots_dots_is_tried_before_the_search_list() {
         DnsLookup lookup = new DnsLookup("dns:", OF_A_POD, List.of());
 
         assertEquals(List.of("a.b.other.local", "a.b.svc.local", "a.b"), lookup.namesToTry("a.b"));

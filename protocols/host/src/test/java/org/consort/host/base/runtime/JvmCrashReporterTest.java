@@ -54,7 +54,7 @@ class JvmCrashReporterTest {
     }
 
     @Test
-    void a_killed_process_is_reported_until_each_report_is_answered() throws Exception {
+    void crash_reports_of_a_killed_process_are_retried_until_each_is_acknowledged() throws Exception {
         reported.set("a", "unknown.invalid:1", "[::1]:1", address(first));
         reported.set("b", address(second));
         reported.set("c", address(first));
@@ -98,7 +98,7 @@ class JvmCrashReporterTest {
     }
 
     @Test
-    void the_reporter_ends_with_the_last_node_and_starts_again_with_the_next() throws Exception {
+    void reporter_exits_when_the_last_node_closes_and_restarts_when_a_node_opens() throws Exception {
         reported.set("a", address(first));
         ProcessHandle old = reported.reporter();
         reported.remove("a");
@@ -128,7 +128,7 @@ class JvmCrashReporterTest {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no SIGTERM")
-    void a_signal_to_the_whole_service_does_not_end_the_reporter_first() throws Exception {
+    void reporter_survives_a_sigterm_sent_to_all_processes_of_the_service() throws Exception {
         reported.set("a", address(first));
         ProcessHandle reporter = reported.reporter();
         awaitStarted();
@@ -171,7 +171,7 @@ class JvmCrashReporterTest {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no SIGSTOP")
-    void a_stopped_reporter_blocks_nobody_for_long() throws Exception {
+    void writing_to_a_suspended_reporter_times_out_and_the_reporter_is_killed() throws Exception {
         reported.set("a", address(first));
         ProcessHandle old = reported.reporter();
         awaitStarted();
@@ -190,7 +190,7 @@ class JvmCrashReporterTest {
     }
 
     @Test
-    void an_exception_says_why_there_is_no_reporter() throws IOException {
+    void failure_to_start_the_reporter_is_explained_in_the_exception() throws IOException {
         try (ReportedProcess other = new ReportedProcess(temporary.resolve("missing"))) {
             IOException failure = assertThrows(IOException.class, () -> other.set("a", address(first)));
 
@@ -199,7 +199,7 @@ class JvmCrashReporterTest {
     }
 
     @Test
-    void what_the_reporter_could_not_read_is_refused() {
+    void report_with_missing_or_invalid_addresses_or_too_many_bytes_is_rejected() {
         CrashReporter reporter = new JvmCrashReporter(0, 0);
 
         assertThrows(IllegalArgumentException.class, () -> reporter.set("a", List.of(), new byte[1]));

@@ -16,7 +16,7 @@ class JvmEnvironmentTest {
 
     /** Such a thread closes a node in a try-with-resources block. The node still has to leave its groups. */
     @Test
-    void an_interrupted_thread_waits_too_and_stays_interrupted(@TempDir Path directory) {
+    void await_on_an_interrupted_thread_still_waits_and_preserves_the_interrupt_flag(@TempDir Path directory) {
         try (JvmEnvironment environment = new JvmEnvironment("a", directory, false)) {
             CompletableFuture<Integer> left = new CompletableFuture<>();
             environment.after(50_000_000, () -> left.complete(1));
@@ -30,7 +30,7 @@ class JvmEnvironmentTest {
     }
 
     @Test
-    void a_real_name_leads_to_numbers() throws Exception {
+    void known_host_name_resolves_to_ip_addresses_and_an_unknown_name_fails() throws Exception {
         try (JvmEnvironment jvm = new JvmEnvironment("a", Path.of("target"), false)) {
             assertTrue(jvm.addressesOf("localhost", "7800").contains("127.0.0.1:7800"));
             assertThrows(IOException.class, () -> jvm.addressesOf("no-such-host.invalid", "7800"));

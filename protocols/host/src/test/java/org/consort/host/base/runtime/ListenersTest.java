@@ -17,7 +17,7 @@ class ListenersTest {
     private final Listeners listeners = new Listeners();
 
     @Test
-    void closing_a_registration_twice_leaves_the_others_of_the_same_listener() {
+    void closing_a_registration_twice_keeps_other_registrations_of_the_same_listener() {
         GroupListener listener = new GroupListener() {};
         Registration first = listeners.add(listener);
         listeners.add(listener);
@@ -29,7 +29,7 @@ class ListenersTest {
     }
 
     @Test
-    void a_listener_that_fails_to_say_what_it_hears_is_not_registered() {
+    void listener_whose_wants_messages_method_throws_is_not_registered() {
         GroupListener good = new GroupListener() {};
         Registration registration = listeners.add(good);
         GroupListener bad = new GroupListener() {
@@ -47,7 +47,7 @@ class ListenersTest {
 
     /** As Kotlin and some libraries throw them. */
     @Test
-    void a_checked_exception_that_is_not_declared_keeps_nothing_from_the_others() {
+    void undeclared_checked_exception_in_one_listener_does_not_affect_other_listeners() {
         listeners.add(new GroupListener() {});
         listeners.add(new GroupListener() {});
         List<GroupListener> called = new ArrayList<>();
@@ -66,7 +66,7 @@ class ListenersTest {
     }
 
     @Test
-    void the_next_index_of_another_timeline_is_a_gap() {
+    void continuing_on_another_timeline_is_reported_as_a_gap_even_at_the_same_index() {
         List<String> gaps = new ArrayList<>();
         listeners.add(new GroupListener() {
             @Override

@@ -23,7 +23,7 @@ class PrivateDirectoryTest {
     Path shared;
 
     @Test
-    void creates_it_and_closes_an_old_one_to_others() throws Exception {
+    void require_creates_a_private_directory_and_restricts_the_permissions_of_an_existing_one() throws Exception {
         Path directory = shared.resolve("consort-me");
         PrivateDirectory.require(directory);
         assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)));
@@ -34,7 +34,7 @@ class PrivateDirectoryTest {
     }
 
     @Test
-    void creates_all_that_are_missing() throws Exception {
+    void create_makes_all_missing_parent_directories_private() throws Exception {
         Path directory = shared.resolve("data").resolve("log-orders");
         PrivateDirectory.create(directory);
         for (Path created : List.of(directory, directory.getParent())) {
@@ -43,14 +43,14 @@ class PrivateDirectoryTest {
     }
 
     @Test
-    void refuses_a_link() throws Exception {
+    void symbolic_link_is_rejected() throws Exception {
         Path link = Files.createSymbolicLink(shared.resolve("consort-me"), shared);
         IOException refused = assertThrows(IOException.class, () -> PrivateDirectory.require(link));
         assertTrue(refused.getMessage().contains("link"), refused.getMessage());
     }
 
     @Test
-    void refuses_one_that_somebody_else_has_created() throws Exception {
+    void directory_owned_by_another_user_is_rejected() throws Exception {
         Path directory = Files.createDirectory(shared.resolve("consort-me"));
         try {
             Files.setAttribute(directory, "unix:uid", 4_321);

@@ -29,7 +29,7 @@ class SerialExecutorTest {
     }
 
     @Test
-    void tasks_take_one_thread_and_give_it_back() throws Exception {
+    void tasks_run_in_order_on_one_borrowed_thread_that_is_released_when_the_queue_is_empty() throws Exception {
         executor.execute(
                 () -> executor.execute(() -> seen.add(Thread.currentThread().getName())));
         executor.execute(() -> seen.add(1));
@@ -57,7 +57,7 @@ class SerialExecutorTest {
     }
 
     @Test
-    void groups_share_threads_but_do_not_wait_for_one_that_blocks(@TempDir Path folder) throws Exception {
+    void groups_share_threads_but_a_blocked_group_does_not_delay_other_groups(@TempDir Path folder) throws Exception {
         CompletableFuture<Void> end = new CompletableFuture<>();
         Set<Thread> threads = new HashSet<>();
         try (JvmEnvironment environment = new JvmEnvironment("a", folder, false)) {
@@ -75,7 +75,8 @@ class SerialExecutorTest {
     }
 
     @Test
-    void a_shared_thread_inherits_nothing_from_the_caller_that_has_started_it(@TempDir Path folder) throws Exception {
+    void shared_thread_inherits_no_thread_locals_from_the_caller_that_started_it(@TempDir Path folder)
+            throws Exception {
         ThreadLocal<String> tenant = new InheritableThreadLocal<>();
         tenant.set("one");
         try (JvmEnvironment environment = new JvmEnvironment("a", folder, false)) {

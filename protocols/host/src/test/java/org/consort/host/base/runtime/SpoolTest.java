@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SpoolTest {
 
     @Test
-    void a_closed_spool_does_not_read_as_zeros(@TempDir Path directory) throws IOException {
+    void reading_a_closed_spool_throws_instead_of_returning_zeros(@TempDir Path directory) throws IOException {
         Spool spool = new Spool(new DataDirectory(directory));
         spool.write(new byte[] {1, 2, 3});
 

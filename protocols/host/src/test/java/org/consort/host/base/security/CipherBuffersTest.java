@@ -31,7 +31,7 @@ class CipherBuffersTest {
     }
 
     @Test
-    void room_is_a_power_of_two_that_is_enough() {
+    void buffer_capacity_is_rounded_up_to_a_power_of_two() {
         assertEquals(4096, CipherBuffers.roomFor(0));
         assertEquals(4096, CipherBuffers.roomFor(4096));
         assertEquals(8192, CipherBuffers.roomFor(4097));
@@ -40,12 +40,12 @@ class CipherBuffersTest {
     }
 
     @Test
-    void what_was_given_back_is_lent_again() {
+    void released_buffer_is_reused() {
         assertSame(lendAndGiveBack(1).get(0), lendAndGiveBack(1).get(0));
     }
 
     @Test
-    void no_more_than_its_limit_waits() {
+    void pool_keeps_idle_buffers_only_up_to_its_limit() {
         Set<ByteBuffer> first = Collections.newSetFromMap(new IdentityHashMap<>());
         first.addAll(lendAndGiveBack(20));
         long again = lendAndGiveBack(20).stream().filter(first::contains).count();

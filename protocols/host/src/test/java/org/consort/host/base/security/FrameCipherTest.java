@@ -35,7 +35,7 @@ class FrameCipherTest {
 
     @ParameterizedTest
     @EnumSource(names = {"AUTHENTICATED", "ENCRYPTED"})
-    void frames_of_all_small_lengths_come_through(SecurityLevel level) {
+    void frames_of_all_small_lengths_survive_a_round_trip(SecurityLevel level) {
         FrameCipher out = cipher(level);
         FrameCipher in = cipher(level);
         for (int length = 0; length < 200; length++) {
@@ -48,7 +48,7 @@ class FrameCipherTest {
     }
 
     @Test
-    void what_is_authenticated_stays_readable_and_what_is_encrypted_does_not() {
+    void authenticated_frame_stays_plaintext_and_encrypted_frame_does_not() {
         assertTrue(text(sealed(cipher(SecurityLevel.AUTHENTICATED), FRAME)).startsWith("pay 100 to bob"));
         assertFalse(text(sealed(cipher(SecurityLevel.ENCRYPTED), FRAME)).contains("bob"));
     }
@@ -71,7 +71,7 @@ class FrameCipherTest {
 
     @ParameterizedTest
     @EnumSource(names = {"AUTHENTICATED", "ENCRYPTED"})
-    void what_is_cut_off_or_longer_is_refused(SecurityLevel level) {
+    void truncated_or_extended_frame_is_rejected(SecurityLevel level) {
         byte[] bytes = sealed(cipher(level), FRAME);
         for (int length = 0; length < bytes.length; length++) {
             assertFalse(opens(cipher(level), Arrays.copyOf(bytes, length)), "length " + length);
@@ -81,7 +81,7 @@ class FrameCipherTest {
 
     @ParameterizedTest
     @EnumSource(names = {"AUTHENTICATED", "ENCRYPTED"})
-    void what_comes_twice_or_too_early_is_refused(SecurityLevel level) {
+    void replayed_or_reordered_frame_is_rejected(SecurityLevel level) {
         FrameCipher out = cipher(level);
         byte[] first = sealed(out, FRAME);
         byte[] second = sealed(out, FRAME);
@@ -93,7 +93,7 @@ class FrameCipherTest {
     }
 
     @Test
-    void another_key_or_level_opens_nothing() {
+    void frame_cannot_be_opened_with_another_key_or_security_level() {
         byte[] bytes = sealed(cipher(SecurityLevel.ENCRYPTED), FRAME);
         assertFalse(opens(new FrameCipher(new byte[16], SecurityLevel.ENCRYPTED), bytes));
         assertFalse(opens(cipher(SecurityLevel.AUTHENTICATED), bytes));
@@ -102,7 +102,7 @@ class FrameCipherTest {
 
     @Test
     @Tag("full")
-    void both_ends_go_on_with_the_next_key_at_the_same_frame() {
+    void sender_and_receiver_rotate_the_key_at_the_same_frame() {
         FrameCipher out = cipher(SecurityLevel.ENCRYPTED);
         FrameCipher in = cipher(SecurityLevel.ENCRYPTED);
         byte[] bytes = new byte[1 + FrameCipher.TAG_BYTES];
@@ -119,7 +119,7 @@ class FrameCipherTest {
     }
 
     @Test
-    void the_next_key_makes_other_bytes_of_the_same_frame() {
+    void same_frame_encrypts_to_different_bytes_after_a_key_rotation() {
         FrameCipher out = cipher(SecurityLevel.ENCRYPTED);
         byte[] first = sealed(out, FRAME);
         byte[] scratch = new byte[FrameCipher.TAG_BYTES];

@@ -98,7 +98,7 @@ class GroupSecurityTest {
     }
 
     @Test
-    void an_exposed_port_accepts_level_none_only_if_a_setting_allows_it() throws IOException {
+    void exposed_port_may_use_security_level_none_only_if_a_setting_allows_it() throws IOException {
         secrets("k1");
         Optional<String> why = read("none").refusal("tcp", new Port(true));
         assertTrue(why.orElseThrow().contains("10.0.0.1:7400") && why.get().contains("security.unprotected=true"));
@@ -112,7 +112,7 @@ class GroupSecurityTest {
     }
 
     @Test
-    void a_changed_file_counts_when_it_is_stable() throws IOException {
+    void changed_secrets_file_takes_effect_once_two_consecutive_reads_agree() throws IOException {
         secrets("k1");
         GroupSecurity security = read("encrypted");
         secrets("k2");
@@ -142,7 +142,7 @@ class GroupSecurityTest {
     }
 
     @Test
-    void only_the_steps_of_a_transition_to_a_stronger_level_need_no_rejoin() throws IOException {
+    void only_stepwise_transitions_to_a_stronger_security_level_apply_without_a_rejoin() throws IOException {
         secrets("k1");
         SecuritySettings transition =
                 read("encrypted", "security.transition", "none").settings();
@@ -158,7 +158,7 @@ class GroupSecurityTest {
     }
 
     @Test
-    void changed_lists_of_names_apply_without_a_rejoin() throws IOException {
+    void changed_lists_of_operators_and_members_apply_without_a_rejoin() throws IOException {
         secrets("k1");
         GroupSecurity security = read("encrypted");
 
@@ -171,7 +171,7 @@ class GroupSecurityTest {
     }
 
     @Test
-    void only_operators_change_the_stack_if_there_are_any() throws IOException {
+    void only_operators_may_change_the_stack_if_any_operators_are_configured() throws IOException {
         secrets("k1");
         assertTrue(read("encrypted").mayChange("anybody"));
         GroupSecurity some = read("encrypted", "security.operators", " op1 , op2,");

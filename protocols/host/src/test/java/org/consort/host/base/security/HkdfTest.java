@@ -31,7 +31,7 @@ class HkdfTest {
     }
 
     @Test
-    void case_1_of_the_standard() {
+    void matches_test_case_1_of_rfc_5869() {
         byte[] key = Hkdf.mac(from(0x00, 13), repeated(0x0b, 22));
         assertArrayEquals(hex("077709362c2e32df0ddc3f0dc47bba6390b6c73bb50f9c3122ec844ad7c2b3e5"), key);
         assertArrayEquals(
@@ -40,7 +40,7 @@ class HkdfTest {
     }
 
     @Test
-    void case_2_of_the_standard_with_long_inputs() {
+    void matches_test_case_2_of_rfc_5869_with_long_inputs() {
         byte[] key = Hkdf.mac(from(0x60, 80), from(0x00, 80));
         assertArrayEquals(hex("06a6b88c5853361a06104c9ceb35b45cef760014904671014a193f40c15fc244"), key);
         assertArrayEquals(
@@ -49,7 +49,7 @@ class HkdfTest {
     }
 
     @Test
-    void case_3_of_the_standard_without_salt_or_purpose() {
+    void matches_test_case_3_of_rfc_5869_without_salt_or_info() {
         assertArrayEquals(
                 hex("19ef24a32c717b167f33a91d6f648bdf96596776afdb6377ac434c1c293ccb04"),
                 Hkdf.mac(new byte[0], repeated(0x0b, 22)));
@@ -59,7 +59,7 @@ class HkdfTest {
     }
 
     @Test
-    void another_purpose_makes_another_key() {
+    void different_purposes_derive_different_keys() {
         byte[] one = Hkdf.derive(new byte[0], repeated(1, 32), "one", 16);
         assertEquals(16, one.length);
         assertFalse(Arrays.equals(one, Hkdf.derive(new byte[0], repeated(1, 32), "two", 16)));

@@ -49,7 +49,7 @@ class KeyExchangeTest {
     }
 
     @Test
-    void both_ends_get_one_key_and_each_link_another() throws Denied {
+    void both_ends_derive_the_same_key_and_each_link_gets_a_different_key() throws Denied {
         Set<String> keys = new HashSet<>();
         for (int i = 0; i < 200; i++) {
             TestKeyExchange.between(a, b);
@@ -61,20 +61,20 @@ class KeyExchangeTest {
     }
 
     @Test
-    void another_secret_or_group_is_denied() {
+    void peer_with_a_different_secret_or_group_is_denied() {
         denied(end(GROUP, SECRET + "!"), b);
         denied(end("h", SECRET), b);
     }
 
     @Test
-    void who_is_not_among_the_members_is_denied_at_either_end() throws Denied {
+    void node_that_is_not_in_the_member_list_is_denied_by_either_end() throws Denied {
         denied(a, end(GROUP, SECRET, "b", "c"));
         denied(end(GROUP, SECRET, "a", "c"), b);
         TestKeyExchange.between(end(GROUP, SECRET, "b"), end(GROUP, SECRET, "a"));
     }
 
     @Test
-    void each_changed_byte_of_what_is_said_is_denied() throws Denied {
+    void changing_any_byte_of_any_handshake_token_is_denied() throws Denied {
         for (Token token : Token.values()) {
             int length = lengthOf(token);
             for (int at = 0; at < length; at++) {
@@ -86,7 +86,7 @@ class KeyExchangeTest {
     }
 
     @Test
-    void each_cut_or_longer_token_is_denied() throws Denied {
+    void truncated_or_extended_handshake_token_is_denied() throws Denied {
         for (Token token : Token.values()) {
             int length = lengthOf(token);
             for (int cut = 0; cut <= length + 1; cut++) {
@@ -122,7 +122,7 @@ class KeyExchangeTest {
     }
 
     @Test
-    void what_was_recorded_in_one_exchange_is_denied_in_the_next() throws Denied {
+    void tokens_replayed_from_an_earlier_handshake_are_denied() throws Denied {
         for (Set<Token> replayed : List.of(
                 Set.of(Token.OPENING, Token.PROOF),
                 Set.of(Token.PROOF),
@@ -143,7 +143,7 @@ class KeyExchangeTest {
     }
 
     @Test
-    void an_answer_made_of_ones_own_proof_is_denied() throws Denied {
+    void own_proof_reflected_as_the_confirmation_is_denied() throws Denied {
         LinkAuthenticator.Dialled dialled = a.guard.dial();
         LinkAuthenticator.Accepted accepted = b.guard.accept(dialled.opening());
         byte[] proof = dialled.proof(new byte[1], accepted.challenge());
@@ -151,7 +151,7 @@ class KeyExchangeTest {
     }
 
     @Test
-    void ones_own_opening_as_a_challenge_leads_nowhere() throws Denied {
+    void own_opening_reflected_as_the_challenge_is_denied() throws Denied {
         LinkAuthenticator.Dialled dialled = a.guard.dial();
         byte[] own = dialled.opening();
         byte[] proof = dialled.proof(new byte[1], own);
@@ -159,7 +159,7 @@ class KeyExchangeTest {
     }
 
     @Test
-    void a_key_that_would_make_the_shared_one_known_is_denied() throws Denied {
+    void public_key_that_would_make_the_shared_secret_predictable_is_denied() throws Denied {
         // X25519 points of small order: whatever the other's key, what is shared is zero (RFC 7748, 6.1).
         byte[] zero = a.guard.dial().opening();
         Arrays.fill(zero, zero.length - 32, zero.length, (byte) 0);
@@ -174,7 +174,7 @@ class KeyExchangeTest {
     }
 
     @Test
-    void an_answer_before_a_challenge_is_denied_even_from_who_knows_the_secret() {
+    void confirmation_without_a_preceding_challenge_is_denied_even_with_the_right_secret() {
         LinkAuthenticator.Dialled dialled = a.guard.dial();
         byte[] stale = new Secret(SECRET).prove(GROUP, "accepted ", KeyExchange.digest(new byte[0], new byte[] {1}));
         assertThrows(Denied.class, () -> dialled.checkConfirmation(TestKeyExchange.B, new byte[] {1}, stale));
@@ -203,7 +203,7 @@ class KeyExchangeTest {
         "NONE, NONE, ENCRYPTED, ENCRYPTED,",
         "NONE, AUTHENTICATED, ENCRYPTED, ENCRYPTED,"
     })
-    void a_link_has_the_strongest_common_level_or_is_denied(
+    void link_uses_the_strongest_common_security_level_or_is_denied(
             SecurityLevel minimum,
             SecurityLevel level,
             SecurityLevel peerMinimum,
@@ -222,7 +222,7 @@ class KeyExchangeTest {
     }
 
     @Test
-    void a_node_dials_only_with_its_first_secret_and_accepts_all_its_secrets() throws Denied {
+    void node_connects_with_only_its_first_secret_but_accepts_all_its_secrets() throws Denied {
         denied(end(GROUP, "new, old"), end(GROUP, "old"));
         End accepting = end(GROUP, "new, old");
         TestKeyExchange.between(end(GROUP, "old"), accepting);
@@ -254,7 +254,7 @@ class KeyExchangeTest {
 
     /** TLS has verified the names then. */
     @Test
-    void the_list_of_members_also_holds_at_level_none() {
+    void member_list_is_also_enforced_at_security_level_none() {
         denied(end(NONE, NONE, ""), end(NONE, NONE, "", "b"));
         denied(end(NONE, NONE, "", "a"), end(NONE, NONE, ""));
     }

@@ -44,7 +44,7 @@ class KeyringTest {
     }
 
     @Test
-    void comments_and_blank_lines_are_no_secrets() throws IOException {
+    void comments_and_blank_lines_are_ignored() throws IOException {
         Files.writeString(
                 file, "\ufeff# of k1 = and k2\n\n  k1=" + SECRET + "\r\n   # more\nk2 =  " + SECRET + "=x= \n");
         Keyring read = Keyring.read(file);
@@ -68,19 +68,19 @@ class KeyringTest {
     }
 
     @Test
-    void a_short_secret_is_refused_with_its_line() throws IOException {
+    void too_short_secret_is_rejected_with_its_line_number() throws IOException {
         String why = refusal("k1 = " + SECRET + "\nk2 = hunter2");
         assertTrue(why.contains("line 2") && why.contains("7 characters"), why);
     }
 
     @Test
-    void a_name_that_comes_twice_is_refused() throws IOException {
+    void duplicate_secret_name_is_rejected() throws IOException {
         String why = refusal("k1 = " + SECRET + "\nk1 = " + SECRET);
         assertTrue(why.contains("line 2") && why.contains("'k1'"), why);
     }
 
     @Test
-    void lines_without_a_name_are_refused_and_not_shown() throws IOException {
+    void lines_without_a_valid_name_are_rejected_without_printing_their_content() throws IOException {
         for (String line :
                 new String[] {SECRET, "= " + SECRET, "a b = " + SECRET, "a+b = " + SECRET, "a:b=" + SECRET}) {
             assertTrue(refusal(line).contains("line 1"), line);
@@ -89,7 +89,7 @@ class KeyringTest {
     }
 
     @Test
-    void a_file_without_secrets_or_too_large_or_missing_is_refused() throws IOException {
+    void empty_oversized_or_missing_secrets_file_is_rejected() throws IOException {
         assertTrue(refusal("# nothing\n").contains("no line"));
         assertTrue(refusal("#".repeat(65_537)).contains("65536"));
         Files.delete(file);
@@ -97,7 +97,7 @@ class KeyringTest {
     }
 
     @Test
-    void a_file_that_is_no_text_is_refused() throws IOException {
+    void file_that_is_not_valid_utf8_is_rejected() throws IOException {
         Files.write(file, new byte[] {'k', '=', (byte) 0xff, (byte) 0xfe, 0});
         assertThrows(IllegalArgumentException.class, () -> Keyring.read(file));
     }

@@ -36,7 +36,7 @@ class SignedReportTest {
     }
 
     @Test
-    void a_report_that_was_changed_or_cut_off_is_denied() {
+    void modified_truncated_or_extended_report_is_denied() {
         LinkPolicy right = secret("g", "right");
         byte[] signed = SignedReport.sign(right, A, CONTENT);
         for (int i = 0; i < signed.length; i++) {
@@ -49,7 +49,7 @@ class SignedReportTest {
     }
 
     @Test
-    void any_secret_of_the_keyring_is_accepted_and_no_secret_only_during_a_transition() throws Denied {
+    void report_signed_with_any_keyring_secret_is_accepted_and_unsigned_only_in_a_transition() throws Denied {
         LinkPolicy rotating = secret("g", "new, old");
         assertArrayEquals(CONTENT, SignedReport.verify(rotating, A, SignedReport.sign(secret("g", "old"), A, CONTENT)));
 

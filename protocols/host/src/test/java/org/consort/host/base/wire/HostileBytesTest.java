@@ -39,7 +39,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void every_truncation_is_a_bad_frame() {
+    void every_truncation_of_a_view_is_rejected_as_malformed() {
         byte[] whole = viewBytes();
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
@@ -48,7 +48,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void changed_bytes_are_read_or_refused_and_nothing_else() {
+    void corrupted_frames_either_decode_or_are_rejected_as_malformed() {
         Random random = new Random(1);
         JoinRequest request = new JoinRequest(
                 MEMBER,
@@ -117,7 +117,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void a_block_is_checked_before_it_is_applied() {
+    void block_with_inconsistent_lengths_counts_or_sequence_numbers_is_detected() {
         ByteBuffer bytes = ByteBuffer.allocate(64).order(ByteOrder.LITTLE_ENDIAN);
         Entries.length(bytes, 0, 3);
         Entries.seq(bytes, 0, 5);

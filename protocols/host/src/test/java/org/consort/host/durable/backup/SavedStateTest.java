@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class SavedStateTest {
     @Test
-    void a_state_can_end_inside_a_block() {
+    void saved_state_can_be_truncated_at_an_index_inside_a_block() {
         ByteBuffer bytes = ByteBuffer.allocate(3 * Entries.HEADER);
         UndeliveredTail.Entry three =
                 new UndeliveredTail.Ordered(new Block(0, Delivery.ATOMIC, 3, Slab.of(bytes), 0, bytes.capacity()));

@@ -87,7 +87,7 @@ class EpochLogTest implements EpochLog.Owner {
     }
 
     @Test
-    void a_slow_retry_is_not_repeated_and_confirms_only_its_own_batch() throws IOException {
+    void pending_retry_is_not_scheduled_twice_and_confirms_only_its_own_batch() throws IOException {
         Files.createFile(folder);
         sync(1);
         runStorageThread();
@@ -138,7 +138,7 @@ class EpochLogTest implements EpochLog.Owner {
     }
 
     @Test
-    void batches_never_share_records() {
+    void each_record_is_written_to_exactly_one_batch() {
         sync(1, 2, 3);
         runStorageThread();
         sync(4);
@@ -171,7 +171,7 @@ class EpochLogTest implements EpochLog.Owner {
         "000001-000001.snapshot, false",
         "000001-000001.snapshot, true"
     })
-    void after_the_loss_of_a_closed_file_nothing_is_confirmed_until_the_next_snapshot(String file, boolean isBusy)
+    void after_a_finished_file_is_deleted_no_record_is_confirmed_until_the_next_snapshot(String file, boolean isBusy)
             throws IOException {
         sync(1);
         sync(2);
@@ -197,7 +197,7 @@ class EpochLogTest implements EpochLog.Owner {
 
     @ParameterizedTest
     @CsvSource({"000001-000001-000001.log", "000001-000001.snapshot"})
-    void the_old_files_are_checked_until_a_compaction_has_saved_its_snapshot(String file) throws IOException {
+    void deleted_old_files_are_detected_until_a_compaction_has_saved_its_snapshot(String file) throws IOException {
         sync(1);
         publishSnapshot();
         log.roll();
@@ -214,7 +214,7 @@ class EpochLogTest implements EpochLog.Owner {
     }
 
     @Test
-    void a_check_that_a_compaction_overtakes_reports_no_loss() throws IOException {
+    void file_check_that_races_with_a_compaction_reports_no_false_loss() throws IOException {
         sync(1);
         publishSnapshot();
         log.roll();
@@ -230,7 +230,7 @@ class EpochLogTest implements EpochLog.Owner {
     }
 
     @Test
-    void a_retry_notices_a_segment_that_was_deleted_while_the_disk_failed() throws IOException {
+    void retry_detects_a_segment_that_was_deleted_while_the_disk_was_failing() throws IOException {
         sync(1);
         publishSnapshot();
         Files.createFile(folder.resolve("000001-000001-000002.log"));
@@ -280,7 +280,7 @@ class EpochLogTest implements EpochLog.Owner {
     }
 
     @Test
-    void the_next_epoch_does_not_take_the_number_of_a_log_whose_files_were_deleted() throws IOException {
+    void new_log_does_not_reuse_the_number_of_a_log_whose_files_were_deleted() throws IOException {
         sync(1);
         runStorageThread();
         Files.delete(folder.resolve("000001-000001-000001.log"));

@@ -64,7 +64,7 @@ class LastViewFileTest {
     }
 
     @Test
-    void the_last_view_counts_across_incarnations() throws IOException {
+    void read_returns_the_most_recent_view_written_by_any_incarnation() throws IOException {
         assertEquals(Optional.empty(), LastViewFile.read(disk));
         write(1, 2);
         write(3);
@@ -85,7 +85,7 @@ class LastViewFileTest {
 
     /** The power failed while the second view was written. Nobody relied on it yet. */
     @Test
-    void a_view_that_was_not_written_to_its_end_does_not_hide_the_one_before() throws IOException {
+    void torn_write_of_a_view_leaves_the_previous_view_readable() throws IOException {
         write(1, 2);
         byte[] good = Files.readAllBytes(only());
         for (int length = good.length / 2; length < good.length; length++) {
@@ -97,7 +97,7 @@ class LastViewFileTest {
 
     /** Without it, the node could bootstrap another group. */
     @Test
-    void a_view_that_is_damaged_twice_is_no_missing_one() throws IOException {
+    void view_with_both_copies_damaged_is_an_error_and_not_treated_as_missing() throws IOException {
         write(1);
         byte[] good = Files.readAllBytes(only());
         byte[] damaged = good.clone();
@@ -126,7 +126,7 @@ class LastViewFileTest {
 
     /** Without the mark, the node could bootstrap another group. */
     @Test
-    void a_view_that_was_discarded_is_no_missing_one_unless_the_node_was_alone() throws IOException {
+    void discarded_view_is_an_error_and_not_treated_as_missing_unless_the_node_was_alone() throws IOException {
         LastViewFile file = new LastViewFile(disk);
         file.write(view(1));
         file.discard();
@@ -139,7 +139,7 @@ class LastViewFileTest {
 
     /** The earlier view would allow the node to bootstrap the group. */
     @Test
-    void an_earlier_view_does_not_count_if_the_disk_has_no_inode_left_for_the_next() throws IOException {
+    void earlier_view_is_not_used_if_writing_the_next_view_failed_for_lack_of_inodes() throws IOException {
         new LastViewFile(disk).write(new LastView(view(1).report(), List.of(), List.of(), Map.of()));
         int inodes = disk.names().size();
         Disk full = (Disk) Proxy.newProxyInstance(

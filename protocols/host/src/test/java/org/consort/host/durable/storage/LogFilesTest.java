@@ -55,7 +55,7 @@ class LogFilesTest {
     }
 
     @Test
-    void reads_what_was_written_in_its_order() throws IOException {
+    void records_are_read_in_the_order_in_which_they_were_written() throws IOException {
         write(1, "a", "b");
         write(1, "c");
         publish();
@@ -64,14 +64,14 @@ class LogFilesTest {
     }
 
     @Test
-    void reads_nothing_where_no_snapshot_is_complete() throws IOException {
+    void log_without_a_published_snapshot_reads_as_empty() throws IOException {
         write(1, "a");
 
         assertTrue(LogFiles.read(disk).isEmpty());
     }
 
     @Test
-    void refuses_a_log_without_its_snapshots() throws IOException {
+    void log_whose_snapshot_was_deleted_is_rejected_as_corrupt() throws IOException {
         write(1, "a");
         SnapshotFile snapshot = new SnapshotFile(disk, 1, 1);
         snapshot.write(out -> out.write(1));
@@ -90,7 +90,7 @@ class LogFilesTest {
 
     /** The mark says that all before it is stable; the batch behind it was acknowledged and is whole. */
     @Test
-    void never_drops_the_last_batch_for_a_flipped_bit_in_the_mark_before_it() throws IOException {
+    void flipped_bit_in_a_durability_mark_never_silently_drops_the_batch_after_it() throws IOException {
         write(1, "a");
         publish();
         Path file = folder.resolve(FIRST);
@@ -151,7 +151,7 @@ class LogFilesTest {
     }
 
     @Test
-    void refuses_a_flipped_bit_in_the_last_batch_if_it_was_noted_to_be_stable() throws IOException {
+    void flipped_bit_in_the_last_batch_is_rejected_if_that_batch_was_marked_as_durable() throws IOException {
         write(1, "abc");
         writer.mark();
         publish();
@@ -174,7 +174,7 @@ class LogFilesTest {
     }
 
     @Test
-    void refuses_a_snapshot_whose_sum_is_wrong() throws IOException {
+    void snapshot_with_a_wrong_checksum_is_rejected() throws IOException {
         write(1, "a");
         publish();
         byte[] whole = Files.readAllBytes(folder.resolve("000001-000001.snapshot"));
@@ -185,7 +185,7 @@ class LogFilesTest {
     }
 
     @Test
-    void goes_on_behind_what_was_read_and_writes_the_last_batch_once_more() throws IOException {
+    void writer_resumes_after_the_recovered_records_and_rewrites_the_last_batch() throws IOException {
         write(1, "a");
         write(1, "b");
         publish();

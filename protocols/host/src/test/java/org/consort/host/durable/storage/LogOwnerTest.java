@@ -24,7 +24,7 @@ class LogOwnerTest {
     private Path folder;
 
     @Test
-    void a_log_that_was_copied_to_another_node_or_group_is_refused_with_what_to_do() throws IOException {
+    void log_copied_to_another_node_or_group_is_rejected_with_a_suggested_fix() throws IOException {
         try (JvmDisk disk = new JvmDisk(folder)) {
             LogOwner owner = new LogOwner("orders", new VoterId("a", 7));
             owner.check(disk);
@@ -46,7 +46,7 @@ class LogOwnerTest {
     }
 
     @Test
-    void a_second_user_of_the_directory_is_refused_before_it_writes_until_the_first_is_gone() throws IOException {
+    void directory_lock_rejects_a_second_user_until_the_first_user_closes_it() throws IOException {
         JvmDisk first = new JvmDisk(folder);
         try (Disk.Appender file = first.create("one")) {
             file.write(ByteBuffer.allocate(1));
@@ -83,7 +83,7 @@ class LogOwnerTest {
     }
 
     @Test
-    void another_process_is_refused_even_after_a_second_node_of_this_process_was() throws Exception {
+    void rejecting_a_second_node_in_this_process_does_not_release_the_lock_to_other_processes() throws Exception {
         try (JvmDisk first = new JvmDisk(folder);
                 JvmDisk second = new JvmDisk(folder.resolve("."))) {
             first.create("ours").close();

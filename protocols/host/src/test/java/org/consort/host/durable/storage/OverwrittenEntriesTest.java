@@ -59,7 +59,7 @@ class OverwrittenEntriesTest {
     }
 
     @Test
-    void only_the_newest_files_stay() throws IOException {
+    void oldest_file_is_deleted_when_the_file_limit_is_exceeded() throws IOException {
         for (int i = 1; i <= OverwrittenEntries.FILE_LIMIT; i++) {
             Files.createFile(folder.resolve("overwritten-%09d".formatted(i)));
         }
@@ -73,7 +73,8 @@ class OverwrittenEntriesTest {
     }
 
     @Test
-    void only_the_files_since_the_last_decision_are_marked_and_their_numbers_are_not_used_again() throws IOException {
+    void only_files_saved_since_the_last_decision_are_marked_for_review_and_numbers_are_not_reused()
+            throws IOException {
         try (Disk disk = new JvmDisk(folder)) {
             add(7, "routine");
             entries.save(disk);
@@ -91,7 +92,7 @@ class OverwrittenEntriesTest {
     }
 
     @Test
-    void files_are_marked_if_the_node_has_crashed_before_its_decision() throws IOException {
+    void pending_files_are_marked_for_review_if_the_node_crashed_before_deciding_on_them() throws IOException {
         try (Disk disk = new JvmDisk(folder)) {
             add(7, "chairs");
             entries.save(disk);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class RecordBatchTest {
 
     @Test
-    void a_large_batch_needs_no_large_array_and_is_read_as_one() throws IOException {
+    void large_batch_is_built_from_small_buffers_and_is_read_back_as_one_batch() throws IOException {
         RecordBatch batch = new RecordBatch(1);
         for (int i = 0; i < 100_000; i++) {
             batch.add(new Frame().putLong(i));

@@ -21,7 +21,7 @@ class NodeMemoryTest {
     private static final long HEAP = 256 * MIB;
 
     @Test
-    void the_shares_leave_room_for_the_servers_of_clients() {
+    void memory_shares_leave_enough_heap_for_the_client_facing_servers() {
         long serversBytes = HEAP / 64 * 12;
 
         assertTrue(Arrays.stream(MemoryShare.values())
@@ -47,7 +47,7 @@ class NodeMemoryTest {
     }
 
     @Test
-    void a_model_with_its_own_limit_neither_starves_the_others_nor_hides_their_warning() {
+    void model_with_its_own_limit_neither_reduces_the_limit_of_other_models_nor_hides_their_warning() {
         NodeMemory.GroupMemory group = new NodeMemory(HEAP).open();
         MemoryBudget rows = group.model(0, false);
 
@@ -60,7 +60,7 @@ class NodeMemoryTest {
     }
 
     @Test
-    void a_voter_limits_the_state_while_it_is_away() {
+    void capacity_of_an_absent_voter_still_limits_the_state_size() {
         NodeMemory.GroupMemory group = new NodeMemory(HEAP).open();
         Member a = new Member(0, new MemberId("a", 1), Map.of(), Map.of());
         Member b = new Member(1, new MemberId("b", 1), Map.of(), Map.of());

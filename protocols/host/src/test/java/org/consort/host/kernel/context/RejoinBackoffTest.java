@@ -9,7 +9,7 @@ class RejoinBackoffTest {
     private final RejoinBackoff backoff = new RejoinBackoff(100, 1000);
 
     @Test
-    void the_first_return_is_free_and_each_next_waits_twice_as_long() {
+    void first_rejoin_is_immediate_and_each_further_failure_doubles_the_backoff() {
         backoff.recordFailure("a", 0);
         assertEquals(0, backoff.waitNanos("a", 0));
         backoff.recordFailure("a", 0);
@@ -21,7 +21,7 @@ class RejoinBackoffTest {
     }
 
     @Test
-    void a_member_that_stays_for_a_while_between_failures_never_waits() {
+    void member_that_stays_up_for_a_while_between_failures_gets_no_backoff() {
         for (long now = 0; now < 10_000; now += 1000) {
             backoff.recordFailure("a", now);
             assertEquals(0, backoff.waitNanos("a", now));
@@ -30,7 +30,7 @@ class RejoinBackoffTest {
     }
 
     @Test
-    void a_member_that_fails_soon_after_each_return_waits_longer_however_long_it_was_away() {
+    void backoff_grows_if_a_member_fails_soon_after_each_rejoin_however_long_it_was_away() {
         for (long now = 0; now < 10_000; now += 2000) {
             backoff.recordFailure("a", now);
             backoff.recordReturn("a", now + 1700);
@@ -40,7 +40,7 @@ class RejoinBackoffTest {
     }
 
     @Test
-    void the_wait_has_a_bound_and_a_quiet_time_is_forgiven() {
+    void backoff_is_capped_and_is_reset_after_a_period_without_failures() {
         for (int i = 0; i < 50; i++) {
             backoff.recordFailure("a", 0);
         }

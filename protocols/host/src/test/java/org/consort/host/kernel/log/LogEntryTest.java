@@ -12,7 +12,7 @@ class LogEntryTest {
 
     /** Models are tested with buffers that tests create, and must find the same in a group. */
     @Test
-    void a_number_is_read_as_whoever_submitted_it_wrote_it() {
+    void payload_is_read_only_and_has_the_byte_order_that_the_submitter_used() {
         ByteBuffer written = ByteBuffer.allocate(Long.BYTES).putLong(0, 1);
 
         ByteBuffer payload =

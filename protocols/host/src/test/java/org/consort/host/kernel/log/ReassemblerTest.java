@@ -26,7 +26,7 @@ class ReassemblerTest {
     }
 
     @Test
-    void parts_make_a_whole_for_each_origin_apart() {
+    void fragments_are_reassembled_separately_for_each_sender() {
         assertTrue(add(1, 4, 0, (byte) 1, (byte) 2).isEmpty());
         assertTrue(add(2, 2, 0, (byte) 9).isEmpty());
         assertArrayEquals(
@@ -38,7 +38,7 @@ class ReassemblerTest {
     }
 
     @Test
-    void what_fits_nowhere_is_dropped_and_counted() {
+    void fragments_with_invalid_offsets_or_lengths_are_dropped_and_counted() {
         add(1, 4, 0, (byte) 1);
         assertTrue(add(1, 4, 3, (byte) 4).isEmpty());
         assertTrue(add(1, 4, 1, (byte) 2).isEmpty());
@@ -50,13 +50,13 @@ class ReassemblerTest {
     }
 
     @Test
-    void memory_grows_with_what_came_and_not_with_the_claim() {
+    void memory_grows_with_the_received_bytes_and_not_with_the_announced_length() {
         add(1, Reassembler.MESSAGE_LIMIT_BYTES, 0, (byte) 1);
         assertTrue(reassembler.heldBytes() <= 1 << 20);
     }
 
     @Test
-    void what_a_member_that_left_had_begun_is_dropped_with_it() {
+    void partial_message_of_a_member_that_left_the_view_is_discarded() {
         add(1, 4, 0, (byte) 1);
         add(2, 4, 0, (byte) 1);
         Member stays = new Member(2, new MemberId("b", 1), Map.of(), Map.of());

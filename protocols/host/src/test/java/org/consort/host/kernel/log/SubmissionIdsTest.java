@@ -23,7 +23,7 @@ class SubmissionIdsTest {
     }
 
     @Test
-    void the_last_ids_are_remembered_and_older_ones_forgotten_some_time() {
+    void recent_ids_are_remembered_and_older_ids_are_eventually_forgotten() {
         for (int i = 0; i < 10 * REMEMBERED; i++) {
             assertEquals(Optional.empty(), take(ids, i));
             long before = Math.max(0, i - REMEMBERED + 1);
@@ -33,7 +33,7 @@ class SubmissionIdsTest {
     }
 
     @Test
-    void a_restored_table_says_and_forgets_the_same() {
+    void restored_table_remembers_and_forgets_the_same_ids_as_the_original() {
         for (int i = 0; i < 1500; i++) {
             take(ids, i);
         }
@@ -51,7 +51,7 @@ class SubmissionIdsTest {
     }
 
     @Test
-    void a_table_that_claims_too_much_is_refused() {
+    void saved_table_with_an_excessive_entry_count_is_rejected() {
         byte[] bytes = new ByteWriter().putInt(Integer.MAX_VALUE).toBytes();
         assertThrows(MalformedException.class, () -> ids.read(ByteReader.of(bytes)));
     }

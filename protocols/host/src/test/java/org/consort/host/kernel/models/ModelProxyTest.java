@@ -49,7 +49,7 @@ class ModelProxyTest {
     }
 
     @Test
-    void what_a_default_method_keeps_goes_on_with_the_next_version() {
+    void reference_captured_by_a_default_method_calls_the_next_version_after_an_update() {
         ModelProxy proxy = ModelProxy.of("test", Api.class, of("one")).orElseThrow();
         Api held = (Api) proxy.proxy();
         Supplier<String> kept = held.later();
@@ -66,7 +66,7 @@ class ModelProxyTest {
     }
 
     @Test
-    void only_an_awaited_registration_is_closed_again_and_only_until_it_has_ended() {
+    void repeated_close_is_forwarded_only_to_an_awaited_registration_that_has_not_ended() {
         Registers model = result -> result;
         Registers held = (Registers)
                 ModelProxy.of("test", Registers.class, model).orElseThrow().proxy();
@@ -85,7 +85,7 @@ class ModelProxyTest {
     }
 
     @Test
-    void calls_without_a_last_result_are_rejected_between_two_versions() {
+    void calls_without_a_cached_result_are_rejected_while_the_model_is_being_updated() {
         ModelProxy proxy = ModelProxy.of("test", Calls.class, new Object()).orElseThrow();
         proxy.leave(BUSY, Map.of());
         Calls held = (Calls) proxy.proxy();
@@ -95,7 +95,7 @@ class ModelProxyTest {
     }
 
     @Test
-    void a_default_method_that_a_version_has_of_its_own_is_the_versions() {
+    void override_of_a_default_method_in_the_model_is_called_instead_of_the_default() {
         ModelProxy proxy = ModelProxy.of("test", Api.class, new Api() {
                     @Override
                     public String version() {

@@ -11,7 +11,7 @@ class ProtocolWrappersTest {
     /** The compiler does not notice a missing default method. */
     @ParameterizedTest
     @ValueSource(strings = {"GuardedProtocol", "GuardedContext", "InstalledProtocol"})
-    void a_wrapper_passes_on_every_method(String wrapper) throws ClassNotFoundException {
+    void wrapper_overrides_every_default_method_of_its_interface(String wrapper) throws ClassNotFoundException {
         for (Method method :
                 Class.forName("org.consort.host.kernel.modules." + wrapper).getMethods()) {
             assertFalse(method.isDefault(), method.getName());

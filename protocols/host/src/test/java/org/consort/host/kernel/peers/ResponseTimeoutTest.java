@@ -32,7 +32,7 @@ class ResponseTimeoutTest {
     }
 
     @Test
-    void a_stopped_process_does_not_raise_it_even_during_a_collection() {
+    void suspended_process_does_not_raise_the_timeout_even_during_a_garbage_collection() {
         for (long stop : new long[] {500, 500, 1_000, 10_000, 500}) {
             run(2);
             assertFalse(tick(stop - 100, 0, 100));
@@ -42,14 +42,14 @@ class ResponseTimeoutTest {
     }
 
     @Test
-    void a_busy_machine_raises_it_by_a_third_at_most() {
+    void overloaded_machine_raises_the_timeout_by_at_most_a_third() {
         run(1);
         assertTrue(tick(290, 0, 50));
         assertEquals(200 * MILLI, timeout.ownNanos());
     }
 
     @Test
-    void a_long_collection_raises_it_for_a_minute_or_two() {
+    void long_garbage_collection_raises_the_timeout_for_one_to_two_minutes() {
         run(1);
         assertTrue(tick(350, 400, 800));
         run(50);
@@ -59,7 +59,7 @@ class ResponseTimeoutTest {
     }
 
     @Test
-    void it_never_exceeds_the_suspicion_timeout() {
+    void response_timeout_never_exceeds_the_suspicion_timeout() {
         run(1);
         tick(5_000, 5_000, 5_000);
         assertEquals(2_000 * MILLI, timeout.ownNanos());

@@ -29,7 +29,7 @@ class SilenceDetectorTest {
     }
 
     @Test
-    void suspects_after_the_timeout_and_trusts_again_at_the_first_sign() {
+    void silent_peer_is_suspected_after_the_timeout_and_trusted_again_at_the_first_sign_of_life() {
         ticks(10);
         assertEquals(List.of(), heard);
         ticks(1);
@@ -40,7 +40,7 @@ class SilenceDetectorTest {
     }
 
     @Test
-    void its_own_pause_is_nobodys_silence() {
+    void pause_of_the_local_process_does_not_count_as_silence_of_a_peer() {
         ticks(5);
         now += 50_000;
         detector.tick(now, 49_900);
@@ -52,7 +52,7 @@ class SilenceDetectorTest {
     }
 
     @Test
-    void an_announced_pause_counts_as_no_time() {
+    void pause_that_a_peer_has_announced_does_not_count_as_silence() {
         detector.announced(PEER, 5_000, now);
         ticks(55);
         assertEquals(List.of(), heard);
@@ -61,7 +61,7 @@ class SilenceDetectorTest {
     }
 
     @Test
-    void who_was_away_is_forgiven_until_one_timeout_after_its_pause() {
+    void grace_period_of_a_paused_peer_lasts_until_one_timeout_after_its_pause() {
         detector.announced(PEER, 0, now);
 
         assertTrue(detector.isInGracePeriod(PEER, now + 999));
@@ -69,7 +69,7 @@ class SilenceDetectorTest {
     }
 
     @Test
-    void the_timeout_grows_with_the_gaps_that_were_seen() {
+    void timeout_grows_with_the_observed_gaps_between_signs_of_life() {
         for (int i = 0; i < 5; i++) {
             ticks(8);
             sign.alive();
@@ -83,7 +83,7 @@ class SilenceDetectorTest {
     }
 
     @Test
-    void the_others_get_a_new_timeout_when_the_first_member_returns_after_an_outage() {
+    void timeouts_of_all_peers_restart_when_the_first_peer_returns_after_an_outage() {
         SilenceDetector.Liveness other = detector.watch(OTHER, 0);
         ticks(9);
         other.alive();
@@ -105,7 +105,7 @@ class SilenceDetectorTest {
     }
 
     @Test
-    void outages_of_others_do_not_help_a_member_that_fell_silent_before() {
+    void outages_of_other_peers_do_not_delay_suspecting_a_peer_that_fell_silent_earlier() {
         SilenceDetector.Liveness other = detector.watch(OTHER, 0);
         ticks(3);
         other.alive();
@@ -116,7 +116,7 @@ class SilenceDetectorTest {
     }
 
     @Test
-    void a_dead_member_is_excused_only_once_when_the_others_return_one_after_the_other() {
+    void timeout_of_a_dead_peer_restarts_only_once_when_other_peers_return_one_by_one() {
         SilenceDetector.Liveness other = detector.watch(OTHER, 0);
         SilenceDetector.Liveness third = detector.watch(new MemberId("third", 3), 0);
         ticks(9);
@@ -129,7 +129,7 @@ class SilenceDetectorTest {
     }
 
     @Test
-    void an_announced_pause_of_another_member_does_not_help_a_dead_one() {
+    void announced_pause_of_one_peer_does_not_delay_suspecting_another_peer() {
         detector.watch(OTHER, 0);
         detector.announced(OTHER, 50_000, now);
         ticks(11);

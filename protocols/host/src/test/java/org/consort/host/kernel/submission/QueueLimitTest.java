@@ -25,7 +25,7 @@ class QueueLimitTest {
     }
 
     @Test
-    void a_burst_is_accepted_but_a_standing_queue_follows_the_rate() {
+    void burst_is_accepted_but_under_sustained_overload_the_limit_follows_the_drain_rate() {
         limit.accepted(1);
         assertFalse(refuses(BURST_BYTES));
         assertTrue(refuses(BURST_BYTES + 1));
@@ -37,14 +37,14 @@ class QueueLimitTest {
     }
 
     @Test
-    void one_message_is_accepted_behind_any_writes_of_the_models() {
+    void one_application_message_is_always_accepted_however_much_the_models_have_queued() {
         overload();
 
         assertFalse(refuses(5 * BURST_BYTES));
     }
 
     @Test
-    void the_limit_ends_while_nobody_submits() {
+    void reduced_limit_expires_after_an_idle_period() {
         limit.accepted(1);
         overload();
         assertTrue(refuses(BURST_BYTES));

@@ -16,7 +16,7 @@ class SubmissionPacerTest {
     private final SubmissionPacer pacer = new SubmissionPacer(VALID_NANOS);
 
     @Test
-    void a_busy_member_submits_the_rate_at_short_intervals_until_the_request_expires() {
+    void busy_member_is_paced_to_the_requested_rate_in_short_intervals_until_the_limit_expires() {
         pacer.limit(A, 1_000_000, 0);
         long bytes = 0;
         long now = 0;
@@ -58,7 +58,7 @@ class SubmissionPacerTest {
 
     /** The protocol may refuse blocks at that time. A deadline that stays in the past would make the thread spin. */
     @Test
-    void a_deadline_is_asked_for_only_once() {
+    void deadline_is_cleared_once_it_has_fired() {
         pacer.limit(A, 1_000, 0);
         pacer.submitted(50, 0);
         assertEquals(0, pacer.allowedBytes(0));
@@ -67,7 +67,7 @@ class SubmissionPacerTest {
     }
 
     @Test
-    void only_the_sponsor_with_the_lowest_request_can_raise_or_end_it() {
+    void only_the_sponsor_that_requested_the_lowest_rate_can_raise_or_lift_the_limit() {
         pacer.limit(A, 2_000_000, 0);
         pacer.limit(B, 1_000_000, 0);
         int lowest = pacer.allowedBytes(0);

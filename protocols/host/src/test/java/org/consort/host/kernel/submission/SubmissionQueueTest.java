@@ -41,7 +41,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void what_waits_goes_out_as_one_block_and_wakes_the_thread_once() {
+    void queued_entries_are_taken_as_one_block_and_wake_the_thread_only_once() {
         for (int i = 0; i < 10; i++) {
             submit(100);
         }
@@ -55,7 +55,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void a_limit_splits_a_block_between_entries() {
+    void size_limit_splits_a_block_at_entry_boundaries() {
         for (int i = 0; i < 10; i++) {
             submit(100);
         }
@@ -73,7 +73,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void while_blocks_are_small_a_message_travels_in_fragments_and_is_answered_with_the_last() {
+    void message_larger_than_the_block_size_is_fragmented_and_completes_with_the_last_fragment() {
         byte[] message = new byte[100_000];
         new Random(1).nextBytes(message);
         submissions.blockBytes(8 << 10);
@@ -95,7 +95,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void what_comes_while_it_is_held_waits_until_it_is_let_go() {
+    void entries_submitted_while_the_queue_is_on_hold_wait_until_it_is_released() {
         submit(1);
         submit(1);
         submissions.hold();
@@ -119,7 +119,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void sequence_numbers_run_on_from_block_to_block() {
+    void sequence_numbers_continue_across_blocks() {
         submit(1);
         submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
         submit(1);
@@ -128,7 +128,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void a_full_queue_answers_busy_and_takes_more_when_blocks_are_released() {
+    void full_queue_rejects_as_busy_and_accepts_again_when_blocks_are_released() {
         List<Block> held = new ArrayList<>();
         CompletableFuture<Outcome<ByteBuffer>> last = submit(1000);
         while (!last.isDone()) {
@@ -149,7 +149,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void what_is_delivered_takes_no_room_though_the_protocol_keeps_it_for_somebody() {
+    void delivered_blocks_do_not_count_against_the_limit_even_if_the_protocol_retains_them() {
         long seq = 1;
         for (int i = 0; i < 4 * MIB / 1000; i++) {
             assertFalse(submit(1000).isDone(), "at " + i);
@@ -163,7 +163,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void outcomes_are_claimed_by_sequence_number_once() {
+    void each_pending_future_can_be_claimed_only_once_by_its_sequence_number() {
         CompletableFuture<Outcome<ByteBuffer>> first = submit(1);
         CompletableFuture<Outcome<ByteBuffer>> second = submit(1);
         @Nullable Submission<?>[] claimed = submissions.claim(Delivery.ATOMIC, 1, 2);
@@ -175,7 +175,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void closing_tells_what_the_protocol_had_from_what_it_never_got() {
+    void closing_makes_sent_submissions_unknown_and_unsent_submissions_not_executed() {
         CompletableFuture<Outcome<ByteBuffer>> sent = submit(1);
         submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
         CompletableFuture<Outcome<ByteBuffer>> kept = submit(1);
@@ -186,7 +186,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void a_large_message_is_cut_into_blocks_of_one_fragment_behind_what_waits() {
+    void large_message_is_split_into_blocks_of_one_fragment_each_after_the_queued_entries() {
         submissions.blockBytes(Block.LIMIT_BYTES);
         submit(10);
         submit(600_000);
@@ -201,7 +201,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void messages_leave_room_for_the_models() {
+    void application_messages_cannot_use_the_queue_space_reserved_for_the_models() {
         ByteBuffer payload = ByteBuffer.allocate(30_000);
         while (!submissions
                 .submitMessage(Entries.MESSAGE_TARGET, payload, Delivery.ATOMIC)
@@ -218,7 +218,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void messages_above_the_limit_are_too_large_and_large_ones_are_bounded_together() {
+    void oversized_message_is_rejected_and_the_total_size_of_large_messages_is_limited() {
         Outcome.NotExecuted<?> tooLarge =
                 (Outcome.NotExecuted<?>) submit((int) (4 * MIB + 1)).join();
         assertEquals(Outcome.Reason.TOO_LARGE, tooLarge.reason());
@@ -229,7 +229,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void many_threads_lose_nothing_and_each_keeps_its_order() throws InterruptedException {
+    void concurrent_submitters_lose_no_entries_and_each_keeps_its_order() throws InterruptedException {
         int threads = 4;
         int each = 20_000;
         List<Thread> all = new ArrayList<>();

@@ -43,7 +43,7 @@ class FeatureZipTest {
     }
 
     @Test
-    void packs_the_jars_that_this_machine_has_and_leaves_the_others_to_the_node() throws IOException {
+    void packs_locally_available_jars_and_leaves_the_other_jars_to_the_node() throws IOException {
         String document = """
                 { // a comment with a "quote
                   "id": "g:shop:1", "docURL": "https://example.com/*", /* another */
@@ -63,7 +63,7 @@ class FeatureZipTest {
     }
 
     @Test
-    void names_a_missing_file() throws IOException {
+    void error_for_a_missing_jar_contains_its_path() throws IOException {
         Path file = write("shop.json", "{\"bundles\": [{\"id\": \"g:a:1\", \"file\": \"a.jar\"}]}");
 
         String message =
@@ -73,7 +73,7 @@ class FeatureZipTest {
     }
 
     @Test
-    void sends_no_file_from_outside_the_documents_folder() throws IOException {
+    void jar_path_outside_the_documents_folder_is_rejected() throws IOException {
         write("private", "secret");
         Path file = write("shop/shop.json", "{\"bundles\": [{\"id\": \"g:a:1\", \"file\": \"../private\"}]}");
 

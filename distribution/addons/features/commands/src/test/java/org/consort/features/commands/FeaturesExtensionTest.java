@@ -50,7 +50,7 @@ class FeaturesExtensionTest {
     @CsvSource(delimiter = '|', textBlock = """
         feature show my-shop.v2 | g/features/my-shop.v2
             """)
-    void words_become_a_request(String line, String expected) {
+    void command_line_is_translated_into_an_http_request(String line, String expected) {
         assertEquals(expected, request(line));
     }
 
@@ -59,14 +59,14 @@ class FeaturesExtensionTest {
         feature show target/shop.json | is not the name of a feature
         feature remove com.example:shop:1 | is not the name of a feature
             """)
-    void invalid_words_are_explained(String line, String expected) {
+    void invalid_feature_names_are_rejected_with_an_explanation(String line, String expected) {
         CommandException failure = assertThrows(CommandException.class, () -> request(line));
 
         assertTrue(failure.toString().contains(expected), failure::toString);
     }
 
     @Test
-    void the_list_names_the_model_that_the_group_lacks() {
+    void listing_features_fails_with_advice_if_the_group_lacks_the_features_model() {
         Group group = CONSORT.group("a");
         InventoryList list = new FeaturesExtension().lists().get(0);
 

@@ -57,7 +57,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_jar_that_the_group_has_is_not_sent_again() {
+    void jar_that_the_group_already_has_is_not_sent_again() {
         assertEquals(JAR_BYTES, done(cluster.submit(install(ONE))).transferredBytes());
         assertEquals(
                 0,
@@ -74,7 +74,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_removal_reports_that_the_members_stop_the_feature() throws InterruptedException {
+    void progress_of_a_removal_reports_stopping_instead_of_starting() throws InterruptedException {
         installOne();
         List<String> lines = new ArrayList<>();
         DeploymentProgress progress = new DeploymentProgress(cluster.node(0).features(), remove("shop"), lines::add);
@@ -113,7 +113,7 @@ class DeploymentTest {
     }
 
     @Test
-    void nobody_starts_what_one_member_cannot_install() {
+    void no_member_starts_a_feature_if_one_member_fails_to_prepare_it() {
         cluster.node(1).fails = call -> call.startsWith("prepare");
         Deployment result = done(cluster.submit(install(ONE)));
 
@@ -137,7 +137,7 @@ class DeploymentTest {
     }
 
     @Test
-    void an_update_takes_one_member_at_a_time_and_the_primary_last() {
+    void update_proceeds_one_member_at_a_time_with_the_primary_last() {
         installOne();
         cluster.node(2).primaries = 1;
         cluster.nodes.forEach(node -> node.hangs = call -> call.startsWith("start"));
@@ -154,7 +154,7 @@ class DeploymentTest {
     }
 
     @Test
-    void after_a_failed_update_the_updated_members_return_one_at_a_time() {
+    void after_a_failed_update_the_updated_members_roll_back_one_at_a_time() {
         installOne();
         cluster.node(0).fails = call -> call.startsWith("start");
         cluster.nodes.forEach(node -> node.hangs = call -> call.startsWith("commit"));
@@ -170,7 +170,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_member_that_never_answers_is_cancelled_and_the_deployment_is_rolled_back() {
+    void task_of_an_unresponsive_member_is_cancelled_and_the_deployment_is_rolled_back() {
         cluster.node(1).hangs = call -> call.startsWith("start");
         CompletableFuture<Deployment> result = cluster.submit(install(ONE).timeout(Duration.ofSeconds(5)));
         cluster.tick(14);
@@ -183,7 +183,7 @@ class DeploymentTest {
     }
 
     @Test
-    void an_update_stops_at_the_first_member_that_dies_of_it() {
+    void update_is_rolled_back_when_a_member_crashes_while_starting_the_new_version() {
         installOne();
         cluster.node(2).hangs = call -> call.startsWith("start");
         CompletableFuture<Deployment> result = cluster.submit(update(TWO));
@@ -194,7 +194,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_submitter_that_dies_during_the_transfer_leaves_a_record_and_no_bytes() {
+    void submitter_crash_during_the_transfer_is_recorded_and_frees_the_partial_jars() {
         CompletableFuture<Deployment> result = cluster.node(0).features().submit(install(ONE));
         for (int i = 0; i < 4; i++) {
             cluster.orderNext();
@@ -208,7 +208,7 @@ class DeploymentTest {
     }
 
     @Test
-    void after_the_transfer_the_deployment_does_not_need_its_submitter() {
+    void deployment_completes_if_its_submitter_crashes_after_the_transfer() {
         cluster.node(0).hangs = call -> call.startsWith("prepare");
         cluster.submit(install(ONE));
         cluster.crash(0);
@@ -227,7 +227,7 @@ class DeploymentTest {
     }
 
     @Test
-    void all_members_store_a_feature_that_some_run_and_an_update_keeps_the_condition() {
+    void conditional_feature_is_stored_by_all_members_and_an_update_keeps_its_condition() {
         cluster.submit(install(ONE).where("name=m1")).join();
         cluster.submit(update(TWO)).join();
         assertEquals(List.of("[]", RUNS_TWO, "[]"), cluster.running());
@@ -238,7 +238,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_joiner_is_ready_only_when_it_runs_the_features_and_keeps_trying() {
+    void joiner_retries_starting_the_features_and_is_ready_only_once_they_run() {
         installOne();
         Node joiner = cluster.join();
         joiner.fails = call -> true;
@@ -279,7 +279,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_joiner_whose_report_a_decision_overtakes_is_not_ready() {
+    void joiner_is_not_ready_if_an_update_commits_before_its_report_is_delivered() {
         installOne();
         Node joiner = cluster.join();
         joiner.holds = true;
@@ -292,7 +292,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_deployment_survives_an_update_of_the_model_and_a_runtime_that_goes_away() {
+    void deployment_continues_when_the_model_is_updated_or_a_runtime_is_detached() {
         cluster = new Cluster(3);
         List<Registration> attached = cluster.nodes.stream().map(Node::attach).toList();
         cluster.settle();
@@ -348,7 +348,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_disk_with_more_deployments_does_not_undo_one_of_a_later_group() {
+    void features_from_a_later_bootstrap_win_over_an_older_disk_with_more_deployments() {
         installOne();
         cluster.submit(update(TWO)).join();
         var older = cluster.node(0).disk;
@@ -368,7 +368,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_bootstrap_node_that_can_not_read_its_disk_does_not_suggest_a_change_that_would_be_refused() {
+    void bootstrap_node_with_an_unreadable_disk_reports_it_without_suggesting_a_deployment() {
         cluster = new Cluster(1);
         cluster.node(0).fails = "read"::equals;
         cluster.node(0).attach();
@@ -382,7 +382,7 @@ class DeploymentTest {
     }
 
     @Test
-    void after_a_deployment_a_joiner_adopts_the_features_of_the_group_whatever_it_has_stored() {
+    void after_a_deployment_a_joiner_adopts_the_groups_features_even_if_its_own_are_newer() {
         installOne();
         cluster.submit(update(TWO)).join();
         var newer = cluster.node(0).disk;
@@ -397,7 +397,7 @@ class DeploymentTest {
     }
 
     @Test
-    void one_member_that_does_not_accept_the_submitter_as_an_operator_prevents_the_change() {
+    void change_fails_if_any_member_does_not_accept_the_submitter_as_an_operator() {
         cluster.node(2).operators = "m2"::equals;
         assertTrue(done(cluster.submit(install(ONE))).reason().startsWith("m2: 'm0' is not in security.operators"));
         assertFalse(cluster.calls.contains("m2 prepare " + RUNS_ONE));
@@ -407,7 +407,7 @@ class DeploymentTest {
     }
 
     @Test
-    void in_an_unprotected_group_only_nodes_that_allow_it_run_features() {
+    void in_an_unprotected_group_features_run_only_on_nodes_that_allow_unprotected_use() {
         cluster.security = SecurityLevel.NONE;
         assertRejected(FeatureError.NOT_ALLOWED, cluster.submit(install(ONE)));
         assertTrue(assertThrows(CompletionException.class, cluster.submit(install(ONE))::join)
@@ -438,7 +438,7 @@ class DeploymentTest {
     }
 
     @Test
-    void unsigned_features_are_held_until_each_is_deployed_again_or_removed() {
+    void unsigned_features_do_not_run_until_each_is_deployed_again_or_removed() {
         installWithoutSecret(ONE);
         installWithoutSecret(Cluster.feature("evil", 3, 10));
         cluster.join().attach();
@@ -458,7 +458,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_held_feature_is_kept_and_still_held_after_all_nodes_have_restarted() {
+    void unsigned_feature_stays_installed_but_does_not_run_after_all_nodes_restart() {
         installWithoutSecret(Cluster.feature("evil", 3, 10));
         installOne();
         var disk = cluster.node(0).disk;
@@ -475,7 +475,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_feature_outlasts_a_change_of_the_secret_but_an_unsigned_feature_is_not_signed_by_it() {
+    void secret_rotation_signs_trusted_features_again_but_not_unsigned_features() {
         installOne();
         installWithoutSecret(Cluster.feature("evil", 3, 10));
         cluster.secrets = List.of("k1", "k2");
@@ -490,7 +490,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_held_feature_starts_when_its_secret_is_back_in_the_keyring() {
+    void unverified_feature_starts_when_its_signing_secret_is_added_back_to_the_keyring() {
         installOne();
         cluster.secrets = List.of("k2");
         Node joiner = cluster.join();
@@ -552,7 +552,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_joiner_does_not_run_a_feature_from_a_member_that_is_no_operator() {
+    void joiner_does_not_run_a_feature_that_a_non_operator_submitted() {
         cluster.submit(install(ONE));
         Cluster.Node joiner = cluster.join();
         joiner.operators = "m2"::equals;

@@ -40,7 +40,7 @@ class FeaturesTest {
     private static final long MILLIS = 8_000;
 
     @Test
-    void features_pass_fixed_seeds() {
+    void simulation_finds_no_violation_with_fixed_seeds() {
         long seeds = Seeds.scaled(8, 3);
         Map<String, Integer> counts = pass(LongStream.rangeClosed(1, seeds));
         for (String often :
@@ -54,23 +54,23 @@ class FeaturesTest {
     }
 
     @Test
-    void features_pass_fresh_seeds() {
+    void simulation_finds_no_violation_with_fresh_seeds() {
         pass(Seeds.fresh("features", 2));
     }
 
     @Test
     @EnabledIfSystemProperty(named = "consort.seed", matches = "-?\\d+")
-    void replays_a_seed() {
+    void replays_the_simulation_with_the_seed_from_the_system_property() {
         pass(LongStream.of(Long.getLong("consort.seed")));
     }
 
     @Test
-    void an_update_stops_when_the_last_member_that_it_selects_has_left() {
+    void update_is_aborted_when_the_last_selected_member_leaves() {
         pass(LongStream.of(22));
     }
 
     @Test
-    void nothing_is_rolled_back_without_a_fault() {
+    void no_deployment_is_rolled_back_in_a_run_without_faults() {
         FeaturesRun run = new FeaturesRun(2, FeaturesFlaw.NONE, false);
         simulate(run, schedule(2).faults(new Schedule.Timed[0]), Trace.none()).orThrow("FeaturesTest");
         assertEquals(Optional.empty(), run.violation());
@@ -80,7 +80,7 @@ class FeaturesTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void a_planted_flaw_is_caught(FeaturesFlaw flaw) {
+    void checker_detects_each_injected_flaw(FeaturesFlaw flaw) {
         for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             FeaturesRun run = new FeaturesRun(seed, flaw, true);
             simulate(run, schedule(seed), Trace.none());
@@ -106,7 +106,9 @@ class FeaturesTest {
                             result.events(),
                             result.virtualNanos(),
                             result.trace())
-                    .orThrow("-Dtest=FeaturesTest#replays_a_seed -Dconsort.trace=20000 -Dconsort.seed=" + seed);
+                    .orThrow(
+                            "-Dtest=FeaturesTest#replays_the_simulation_with_the_seed_from_the_system_property -Dconsort.trace=20000 -Dconsort.seed="
+                                    + seed);
             run.checker.counts.forEach((what, count) -> counts.merge(what, count, Integer::sum));
             counts.merge("rewound", run.checker.isRewound() ? 1 : 0, Integer::sum);
             counts.merge("blocked", run.isBlocked() ? 1 : 0, Integer::sum);

@@ -60,7 +60,7 @@ class SchedulerExtensionTest {
         job history | g/jobs?finished=true
         job submit --id x ls -l -- --all -h | g/jobs {"command":["ls","-l","--all","-h"],"id":"x"}
             """)
-    void words_become_a_request(String line, String expected) {
+    void command_line_is_translated_into_an_http_request(String line, String expected) {
         assertEquals(expected, request(line));
     }
 
@@ -74,7 +74,7 @@ class SchedulerExtensionTest {
         job submit x --cpu 1.5s | whole number of seconds
         job submit x --env A | expected KEY=VALUE, not 'A'
             """)
-    void invalid_words_are_explained(String line, String expected) {
+    void invalid_arguments_are_rejected_with_an_explanation(String line, String expected) {
         CommandException failure = assertThrows(CommandException.class, () -> request(line));
 
         assertTrue(failure.toString().contains(expected), failure::toString);
@@ -89,13 +89,13 @@ class SchedulerExtensionTest {
         "submit df --help, true",
         "cancel x -h, true"
     })
-    void an_h_after_the_program_of_a_job_is_its_argument(String words, boolean isHelp) {
+    void dash_h_after_the_jobs_program_is_passed_to_the_program_instead_of_showing_help(String words, boolean isHelp) {
         assertEquals(
                 isHelp, CommandRunner.wantsHelp(CommandCatalogue.onClassPath(), "job", List.of(words.split(" ")), ""));
     }
 
     @Test
-    void the_options_of_a_job_reach_the_scheduler_in_its_units() {
+    void job_options_are_converted_to_the_units_of_the_job_spec() {
         String sent = request("job submit echo_$A --env A=1=2 --env B= --time 10m --cpu 1h --memory 64MiB --keep 1KiB"
                 + " --member b --having role=worker --after x --after y --attempts 3 --ranks 4 --checkpoint r.*");
         JobSpec spec = JobOrder.spec(new JsonFields(
@@ -121,7 +121,7 @@ class SchedulerExtensionTest {
     }
 
     @Test
-    void the_gauge_has_the_checkpoint_ages_of_the_groups_own_scheduler() {
+    void gauge_reports_only_the_checkpoint_ages_of_the_given_group() {
         SchedulerExtension extension = new SchedulerExtension();
         Group group = CONSORT.group("a");
         extension.addCheckpointAges(() -> Map.of("melt", 42.0), Map.of("consort.group", group.name()));

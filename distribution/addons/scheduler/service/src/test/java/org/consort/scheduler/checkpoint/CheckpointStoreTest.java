@@ -59,7 +59,7 @@ class CheckpointStoreTest {
                 "head -c 9999 /dev/zero >x; tar -c x | head -c 5000 >../forged.tar",
                 "touch ../forged.tar"
             })
-    void a_bad_input_is_refused_and_leaves_nothing(String forgery) throws Exception {
+    void malicious_or_corrupt_input_archive_is_rejected_and_leaves_no_files(String forgery) throws Exception {
         shell(forgery);
         try (CheckpointStore.Draft draft =
                 store.draft(0, bytes -> true, out -> Files.copy(folder.resolve("forged.tar"), out))) {
@@ -71,7 +71,7 @@ class CheckpointStoreTest {
     }
 
     @Test
-    void a_directory_keeps_its_programs_times_and_links() throws Exception {
+    void packing_and_restoring_preserves_executable_bits_timestamps_and_links() throws Exception {
         shell(
                 "mkdir -p a/empty; echo true >a/run; chmod +x a/run; touch -d 2020-01-01 a/run; ln -s ../a/run a/link; ln -s /job/a all");
         ArchiveId id = pack();
@@ -82,7 +82,7 @@ class CheckpointStoreTest {
     }
 
     @Test
-    void a_result_is_made_readable_and_its_links_relative() throws Exception {
+    void tidy_makes_files_readable_and_links_relative_and_deletes_links_to_outside() throws Exception {
         shell(
                 "d=$(printf 'caf\\351'); mkdir $d; echo >$d/f; chmod 0 $d/f $d; mkdir a; ln -s /job/b a/link; touch b; ln -s a/../b inside; ln -s /etc out");
 
@@ -128,7 +128,7 @@ class CheckpointStoreTest {
     }
 
     @Test
-    void only_a_file_that_was_written_is_a_new_checkpoint() throws Exception {
+    void only_a_created_or_modified_regular_file_counts_as_a_new_checkpoint() throws Exception {
         CheckpointPolicy policy = new CheckpointPolicy("r.*", 1);
         shell("touch r.9 r.10; touch -r r.9 r.10");
         JobDirectory.Matches first = job.find(policy);

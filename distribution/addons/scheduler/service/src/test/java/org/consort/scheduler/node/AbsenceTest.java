@@ -83,7 +83,7 @@ class AbsenceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void an_attempt_outlasts_a_short_exclusion(int ranks) throws Exception {
+    void attempt_keeps_running_if_its_member_is_excluded_only_briefly(int ranks) throws Exception {
         Scheduler scheduler = open(Duration.ofMinutes(1));
         String line =
                 ranks == 1 ? waitForGo() : "consort-rsh $(sed -n '2s/ .*//p' $CONSORT_HOSTFILE) '" + waitForGo() + "'";
@@ -107,7 +107,7 @@ class AbsenceTest {
     }
 
     @Test
-    void a_job_whose_start_gets_no_answer_runs_once_and_loses_no_attempt() throws Exception {
+    void job_whose_start_request_has_an_unknown_outcome_runs_once_and_loses_no_attempt() throws Exception {
         AtomicBoolean isLost = new AtomicBoolean();
         Database database = consort.group("a").get(Database.class);
         Database forgetful = proxy(ExtendedDatabase.class, (self, method, arguments) -> {
@@ -166,8 +166,7 @@ class AbsenceTest {
     }
 
     @Test
-    void a_member_that_was_stopped_while_the_group_was_down_costs_no_attempt_however_late_it_returns()
-            throws Exception {
+    void stopping_a_member_while_the_group_is_down_uses_no_attempt_even_if_it_returns_late() throws Exception {
         open(Duration.ofHours(1));
         schedulers.get("a").resize(TestMembers.slots(2));
         String line = "cat restart 2>/dev/null && exit; trap 'echo saved >restart; exit' TERM; " + waitForGo();
@@ -202,7 +201,7 @@ class AbsenceTest {
     }
 
     @Test
-    void a_job_that_was_given_up_gets_its_files_when_its_member_returns() throws Exception {
+    void lost_job_receives_its_result_files_when_its_member_rejoins() throws Exception {
         Scheduler scheduler = open(Duration.ofMillis(100));
         schedulers.get("a").resize(new Capacity(1, true, 50, 0, 0, Duration.ofHours(1)));
         get(scheduler.submit(
@@ -221,7 +220,7 @@ class AbsenceTest {
 
     @Test
     @Tag("full")
-    void a_member_with_ranks_hands_over_in_a_blocked_group() throws Exception {
+    void member_that_runs_ranks_can_hand_its_job_over_while_the_group_is_blocked() throws Exception {
         consort.start("d");
         consort.awaitView("a", "b", "c", "d");
         Scheduler scheduler = open(Duration.ofHours(1));
@@ -249,7 +248,7 @@ class AbsenceTest {
     }
 
     @Test
-    void the_end_of_a_process_that_no_working_scheduler_has_seen_may_have_been_a_planned_stop() throws Exception {
+    void member_crash_that_no_running_scheduler_witnessed_requeues_the_job_without_using_an_attempt() throws Exception {
         Scheduler scheduler = open(Duration.ofHours(1));
         get(scheduler.submit(JobSpec.shell(waitForGo()).id("long").attempts(2).at(JobTarget.member("a"))));
         AWAIT.until("it runs", () -> Files.exists(folder.resolve("runs")));
@@ -264,7 +263,7 @@ class AbsenceTest {
     }
 
     @Test
-    void nobody_waits_for_a_member_that_has_crashed() throws Exception {
+    void job_of_a_crashed_member_is_lost_without_waiting_for_the_absence_timeout() throws Exception {
         Scheduler scheduler = open(Duration.ofHours(1));
         get(scheduler.submit(JobSpec.shell(waitForGo()).id("long").at(JobTarget.member("a"))));
         AWAIT.until("it runs", () -> Files.exists(folder.resolve("runs")));
@@ -275,7 +274,8 @@ class AbsenceTest {
     }
 
     @Test
-    void after_a_long_one_the_job_continues_elsewhere_and_the_old_attempt_gets_no_sigterm() throws Exception {
+    void after_a_long_exclusion_the_job_restarts_elsewhere_and_the_old_attempt_is_killed_without_sigterm()
+            throws Exception {
         Scheduler scheduler = open(Duration.ofMillis(500));
         String line = "[ $CONSORT_ATTEMPT = 2 ] && exit; trap 'touch " + folder + "/stale' TERM; " + waitForGo();
         get(scheduler.submit(JobSpec.shell(line).id("long").attempts(2)));

@@ -21,7 +21,7 @@ class CheckpointPlacementTest {
     private static final List<Member> ALL = List.of(A, B, C);
 
     @Test
-    void a_copy_goes_to_another_host_if_there_is_one() {
+    void member_on_another_host_is_preferred_for_a_copy() {
         assertEquals(C, CheckpointReplicator.preferOtherHost(List.of(B, C), List.of(A)));
         assertEquals(B, CheckpointReplicator.preferOtherHost(List.of(B), List.of(A)));
     }
@@ -36,7 +36,7 @@ class CheckpointPlacementTest {
     }
 
     @Test
-    void a_repeated_or_abandoned_commit_changes_nothing() {
+    void committing_a_duplicate_or_abandoned_checkpoint_does_not_change_the_row() {
         CheckpointRow row = CheckpointRow.EMPTY.with(checkpoint(1, "a"), ALL);
         CheckpointRow later = row.noted(1, 3, "");
 

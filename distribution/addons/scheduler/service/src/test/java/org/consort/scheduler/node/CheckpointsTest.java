@@ -70,7 +70,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void a_job_resumes_in_the_directory_of_its_last_checkpoint_and_leaves_only_its_result() throws Exception {
+    void job_resumes_from_its_last_checkpoint_and_keeps_only_its_result_after_succeeding() throws Exception {
         start("");
         commit(1);
         commit(2);
@@ -97,7 +97,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void a_file_that_is_being_written_is_no_checkpoint_until_it_is_closed() throws Exception {
+    void file_that_is_open_for_writing_is_not_saved_as_a_checkpoint_until_it_is_closed() throws Exception {
         start("mkfifo " + folder + "/go; exec 3>restart.2; printf 'first half, ' >&3\n" + "(read word <" + folder
                 + "/go; printf 'second half' >&3) & exec 3>&-");
         // Nothing else can show that the scheduler has looked, and has not saved it.
@@ -118,7 +118,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void a_directory_is_no_checkpoint_and_the_job_says_so() {
+    void matching_directory_is_not_a_checkpoint_and_the_job_detail_explains_why() {
         start("mkdir restart.1; echo half >restart.1/state");
 
         assertEquals(List.of(), names(awaitDetail("restart.1 is a directory")));
@@ -146,7 +146,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void a_job_that_has_to_be_killed_resumes_from_the_checkpoint_before() throws Exception {
+    void job_that_is_killed_while_writing_a_checkpoint_resumes_from_the_previous_one() throws Exception {
         start("trap '{ echo half; sleep 1000; } >restart.2' TERM");
         commit(1);
 
@@ -159,7 +159,7 @@ class CheckpointsTest {
 
     @Test
     @Tag("full")
-    void a_helper_that_has_to_be_killed_does_not_cost_the_last_checkpoint() {
+    void last_checkpoint_is_saved_even_if_a_helper_process_has_to_be_killed() {
         start("(trap '' TERM; touch " + folder + "/helper; sleep 1000) & until [ -e " + folder
                 + "/helper ]; do sleep 0.05; done\n" + "trap 'printf saved >restart.1; exit' TERM");
 
@@ -169,7 +169,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void the_job_waits_for_its_last_checkpoint_if_no_disk_had_room_for_it() throws Exception {
+    void job_waits_for_the_member_with_its_last_checkpoint_if_no_disk_had_room_for_a_copy() throws Exception {
         start("trap 'printf saved >restart.2; exit' TERM");
         commit(1);
         members.scheduler(0).resize(TestMembers.withoutRoomForArchives(folder));
@@ -204,7 +204,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void a_node_stays_while_another_one_that_stops_needs_it() throws Exception {
+    void stopping_node_waits_while_another_stopping_node_needs_it_for_a_checkpoint_copy() throws Exception {
         start("trap 'touch " + folder + "/term; until [ -e " + folder
                 + "/go ]; do sleep 0.05; done; printf saved >restart.1; exit' TERM");
         members.scheduler(0).handOver(LIMIT);
@@ -219,7 +219,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void a_full_disk_or_a_link_does_not_replace_a_good_checkpoint() throws Exception {
+    void last_good_checkpoint_is_kept_if_a_full_disk_or_an_outside_link_prevents_the_next() throws Exception {
         start("");
         commit(1);
         Path link = Files.createSymbolicLink(directory.resolve("hosts"), Path.of("/etc/hosts"));
@@ -235,7 +235,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void after_a_flipped_bit_it_resumes_from_the_older_checkpoint_and_says_so() throws Exception {
+    void job_resumes_from_the_older_checkpoint_and_reports_it_if_the_newest_is_corrupt() throws Exception {
         start("");
         commit(1);
         commit(2);
@@ -250,7 +250,7 @@ class CheckpointsTest {
 
     @Test
     @Tag("full")
-    void it_waits_for_a_holder_instead_of_starting_over() throws Exception {
+    void job_waits_for_a_member_with_an_intact_checkpoint_instead_of_starting_over() throws Exception {
         start("");
         commit(1);
         flipBit(archives("b").get(0));
@@ -265,7 +265,7 @@ class CheckpointsTest {
 
     @Test
     @Tag("full")
-    void an_erased_copy_is_replaced() throws Exception {
+    void deleted_checkpoint_copy_is_replaced_on_another_member() throws Exception {
         start("");
         commit(1);
         members.scheduler(1).resize(FULL_DISK);
@@ -308,7 +308,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void nobody_resumes_from_the_files_of_a_member_that_is_no_operator() throws Exception {
+    void job_does_not_resume_from_a_checkpoint_written_by_a_non_operator() throws Exception {
         members.close();
         members = new TestMembers(folder, "a,c", slots(1), slots(0), slots(0));
         start("");
@@ -326,7 +326,7 @@ class CheckpointsTest {
 
     @Test
     @Tag("full")
-    void a_checkpoint_that_the_group_has_lost_track_of_is_set_aside() throws Exception {
+    void archive_that_the_group_has_no_record_of_is_moved_to_the_orphaned_folder() throws Exception {
         start("");
         commit(1);
         // An earlier group had a job with the same id.

@@ -74,7 +74,7 @@ class FrozenJobsTest {
     }
 
     @Test
-    void every_field_is_read() {
+    void every_field_of_a_release_0_1_row_survives_reading_and_rewriting() {
         put("md", ROW);
 
         Job job = table.known("md").orElseThrow().job();
@@ -87,7 +87,8 @@ class FrozenJobsTest {
     }
 
     @Test
-    void a_job_of_a_later_version_keeps_its_files(@TempDir Path data) throws IOException {
+    void files_are_kept_for_a_job_whose_row_was_written_by_a_later_consort_version(@TempDir Path data)
+            throws IOException {
         put("md", ROW.replace("state=failed", "state=suspended"));
         Path attempts = data.resolve("attempts");
         for (String id : List.of("md", "deleted")) {

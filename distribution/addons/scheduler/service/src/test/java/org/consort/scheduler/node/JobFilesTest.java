@@ -57,7 +57,7 @@ class JobFilesTest {
     }
 
     @Test
-    void the_input_outlives_its_submitter_and_the_result_its_member_and_the_history() throws Exception {
+    void input_and_result_survive_the_loss_of_their_members_and_the_history_limit() throws Exception {
         members.scheduler(0).resize(slots(0));
         JobSpec spec = JobSpec.of("./run").id("sort");
         Job queued = members.submit(1, spec, input);
@@ -106,7 +106,7 @@ class JobFilesTest {
     }
 
     @Test
-    void neither_a_full_disk_nor_an_odd_file_costs_the_result() throws Exception {
+    void result_is_saved_despite_a_full_disk_an_unreadable_file_and_an_outside_link() throws Exception {
         String line = "seq 300000 >answer; chmod 0 answer; ln -s /etc/hosts hosts; until [ -e " + folder
                 + "/go ]; do sleep 0.05; done";
         get(members.at(2).submit(JobSpec.shell("echo up; " + line).id("odd")));
@@ -193,7 +193,7 @@ class JobFilesTest {
     }
 
     @Test
-    void a_member_declines_a_job_that_it_cannot_run_and_says_why() throws Exception {
+    void member_declines_a_job_that_it_cannot_run_and_reports_the_reason() throws Exception {
         Path project = folder.resolve("project");
         Map<String, JobSpec> jobs = Map.of(
                 "it has no directory",
@@ -214,7 +214,7 @@ class JobFilesTest {
     }
 
     @Test
-    void a_start_that_fails_uses_no_attempt() throws Exception {
+    void failed_start_does_not_use_up_an_attempt() throws Exception {
         Path attempts = folder.resolve("a/attempts-work");
         members.scheduler(0).resize(slots(0));
         Job queued = get(members.at(2).submit(JobSpec.of("true").id("once")));

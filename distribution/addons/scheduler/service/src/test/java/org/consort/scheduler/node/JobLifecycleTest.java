@@ -41,7 +41,7 @@ class JobLifecycleTest {
     private static final JobOutput NOTHING = new JobOutput(ByteBuffer.allocate(0), 0);
 
     @Test
-    void a_job_is_begun_at_most_once_if_it_says_nothing() {
+    void job_with_default_attempts_is_lost_instead_of_restarted_when_its_member_leaves() {
         Job running = begun(JobLifecycle.submitted(JobSpec.of("true"), NOW));
 
         Job lost = JobLifecycle.orphaned(running, NOW);
@@ -51,7 +51,7 @@ class JobLifecycleTest {
     }
 
     @Test
-    void a_job_that_may_is_begun_again_from_its_old_place_as_often_as_it_may() {
+    void orphaned_job_is_requeued_at_its_old_position_until_its_attempts_are_used_up() {
         Job running = begun(JobLifecycle.submitted(JobSpec.of("true").attempts(2), NOW));
 
         Job queued = JobLifecycle.written(JobLifecycle.orphaned(running, NOW), 30);
@@ -65,7 +65,7 @@ class JobLifecycleTest {
     }
 
     @Test
-    void a_planned_stop_costs_no_attempt_and_repeats_no_job_that_runs_at_most_once() {
+    void planned_stop_uses_no_attempt_and_does_not_restart_an_at_most_once_job() {
         Job once = begun(JobLifecycle.submitted(JobSpec.of("true"), NOW));
         Job last = begun(JobLifecycle.orphaned(
                 begun(JobLifecycle.submitted(JobSpec.of("true").attempts(2), NOW)), NOW));
@@ -85,7 +85,7 @@ class JobLifecycleTest {
     }
 
     @Test
-    void the_exit_code_decides_unless_somebody_cancelled_it() {
+    void exit_code_determines_the_final_state_unless_the_job_was_cancelled() {
         Job running = begun(JobLifecycle.submitted(JobSpec.of("true"), NOW));
 
         assertEquals(SUCCEEDED, JobLifecycle.ended(running, status(0), NOW).state());
@@ -97,7 +97,7 @@ class JobLifecycleTest {
     }
 
     @Test
-    void a_queued_job_is_cancelled_at_once_and_a_finished_one_never() {
+    void cancel_ends_a_queued_job_immediately_and_keeps_the_state_of_a_finished_job() {
         Job queued = JobLifecycle.submitted(JobSpec.of("true"), NOW);
         Job done = JobLifecycle.ended(begun(queued), status(0), NOW);
 
@@ -106,7 +106,7 @@ class JobLifecycleTest {
     }
 
     @Test
-    void only_a_view_behind_the_entry_that_gave_the_job_away_tells_that_the_member_has_gone() {
+    void member_counts_as_left_only_if_a_later_view_lacks_it_or_it_has_a_new_incarnation() {
         assertFalse(JobLifecycle.hasLeft(A, 15, view(14, "b")), "a may have joined since");
         assertFalse(JobLifecycle.hasLeft(A, 15, view(16, "a", "b")));
         assertTrue(JobLifecycle.hasLeft(A, 15, view(16, "b")));
@@ -115,7 +115,7 @@ class JobLifecycleTest {
     }
 
     @Test
-    void a_job_is_the_same_when_it_is_read_again() {
+    void job_is_unchanged_after_being_written_to_a_row_and_parsed() {
         JobSpec spec = JobSpec.of("sh", "-c", "a = b\\\n\t#é\u2028", "")
                 .id("j-1")
                 .directory("/tmp/with blank ")
@@ -145,7 +145,7 @@ class JobLifecycleTest {
     }
 
     @Test
-    void names_of_a_later_version_are_ignored_and_nonsense_is_no_job() {
+    void unknown_properties_in_a_row_are_ignored_and_malformed_rows_yield_no_job() {
         assertTrue(JobTable.version(row("command.0=true\nmood=good\n", 5)).isPresent());
         for (String nonsense :
                 List.of("", "command.0=", "command.0=x\nstate=happy", "command.0=x\nended=soon", "\\u00")) {
@@ -154,7 +154,7 @@ class JobLifecycleTest {
     }
 
     @Test
-    void what_can_never_run_is_refused_when_it_is_made() {
+    void invalid_job_specs_are_rejected_at_construction() {
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of());
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").id("a b"));
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x\0"));
@@ -173,7 +173,7 @@ class JobLifecycleTest {
     }
 
     @Test
-    void the_oldest_finished_jobs_are_forgotten_but_not_those_that_others_wait_for_or_that_have_files() {
+    void history_drops_the_oldest_finished_jobs_except_dependencies_and_jobs_with_files() {
         JobBoard board = new JobBoard("j2"::equals);
         for (int i = 1; i <= 5; i++) {
             board.put(version(

@@ -84,7 +84,7 @@ class RanksTest {
     }
 
     @Test
-    void a_job_waits_for_all_its_slots_and_holds_up_later_jobs_only_if_it_fits() {
+    void multi_rank_job_waits_for_all_its_slots_and_blocks_later_jobs_only_if_it_can_fit() {
         get(scheduler.submit(JobSpec.of("true").id("huge").ranks(5)));
         members.await(
                 "huge",
@@ -115,7 +115,7 @@ class RanksTest {
 
     @Test
     @Tag("full")
-    void neither_a_start_nor_a_new_offer_can_rely_on_an_outdated_reservation() {
+    void job_start_and_new_offer_are_rejected_if_based_on_an_outdated_reservation() {
         get(scheduler.submit(JobSpec.of("true").id("huge").ranks(5)));
         AWAIT.until("all have made an offer", () -> offers().all().size() == 3);
         Offers before = offers();
@@ -136,7 +136,7 @@ class RanksTest {
 
     @Test
     @Tag("full")
-    void a_member_that_leaves_ends_the_attempt_even_if_nothing_runs_there() {
+    void attempt_ends_when_one_of_its_members_leaves_even_if_no_process_runs_there() {
         get(scheduler.submit(JobSpec.shell("! mkdir " + folder + "/once || sleep 1000")
                 .id("wide")
                 .ranks(4)
@@ -149,7 +149,7 @@ class RanksTest {
     }
 
     @Test
-    void a_member_that_stops_has_the_whole_job_handed_over() throws Exception {
+    void planned_stop_of_one_member_requeues_the_whole_job_without_using_an_attempt() throws Exception {
         ProcessHandle rank = startRankAtB();
 
         members.handOver(1, Duration.ofMinutes(1));
@@ -161,7 +161,7 @@ class RanksTest {
 
     @Test
     @Tag("full")
-    void at_a_planned_stop_the_other_ranks_have_as_long_to_exit_as_the_first() {
+    void at_a_planned_stop_remote_ranks_get_the_same_time_to_exit_as_the_main_command() {
         String rank = "trap 'sleep 6; touch saved; exit' TERM; touch up; sleep 1000 & wait";
         get(scheduler.submit(JobSpec.of("sh", "-c", "consort-rsh b \"$0\"", rank)
                 .id("wide")
@@ -176,7 +176,7 @@ class RanksTest {
     }
 
     @Test
-    void a_failure_that_a_lost_member_has_caused_is_not_the_result() throws Exception {
+    void job_is_requeued_instead_of_failed_if_its_command_fails_because_a_member_was_lost() throws Exception {
         startRankAtB();
 
         members.scheduler(1).abort();
@@ -186,7 +186,7 @@ class RanksTest {
 
     @Test
     @Tag("full")
-    void the_other_members_end_their_processes_when_the_first_one_leaves() {
+    void remote_ranks_are_killed_when_the_member_with_the_main_command_leaves() {
         ProcessHandle rank = startRankAtB();
 
         members.leave(0);
@@ -195,7 +195,7 @@ class RanksTest {
     }
 
     @Test
-    void a_member_runs_commands_only_for_an_operator_and_only_during_the_attempt() {
+    void member_runs_remote_commands_only_for_an_operator_and_only_during_the_attempt() {
         ProcessHandle rank = startRankAtB();
         Job job = get(scheduler.job("wide")).orElseThrow();
 

@@ -71,7 +71,7 @@ class SchedulerTest {
     }
 
     @Test
-    void jobs_from_before_the_group_was_protected_are_held_until_they_are_submitted_again() throws Exception {
+    void jobs_submitted_before_the_group_was_protected_do_not_run_until_resubmitted() throws Exception {
         for (int member = 0; member < 3; member++) {
             members.scheduler(member).resize(new Capacity(2, false, KEPT, 0));
         }
@@ -143,7 +143,7 @@ class SchedulerTest {
     }
 
     @Test
-    void a_member_that_is_no_operator_can_neither_add_nor_alter_a_command() throws Exception {
+    void jobs_that_a_non_operator_has_added_or_altered_do_not_run() throws Exception {
         members.close();
         members = new TestMembers(folder, "a", NONE, NONE);
         Scheduler operator = members.at(0);
@@ -167,7 +167,7 @@ class SchedulerTest {
     }
 
     @Test
-    void a_member_that_is_no_operator_cannot_repeat_a_job_whose_member_is_alive() throws Exception {
+    void non_operator_cannot_force_a_rerun_of_a_job_whose_member_is_still_alive() throws Exception {
         members.close();
         members = new TestMembers(folder, "a", new Capacity(3, true, KEPT, 0), NONE, NONE, NONE);
         Scheduler operator = members.at(0);
@@ -200,7 +200,7 @@ class SchedulerTest {
     }
 
     @Test
-    void a_scheduler_that_stops_reports_the_jobs_that_it_ends() throws Exception {
+    void closing_a_scheduler_records_its_running_jobs_as_lost_or_requeued() throws Exception {
         Scheduler scheduler = members.at(2);
         members.scheduler(1).resize(NONE);
         JobSpec spec = JobSpec.shell("echo up >> " + folder + "/runs; [ -e " + folder + "/go ] || exec sleep 1000");
@@ -219,7 +219,7 @@ class SchedulerTest {
     }
 
     @Test
-    void an_invalid_id_is_an_illegal_argument() {
+    void invalid_job_id_throws_illegal_argument_exception() {
         Scheduler scheduler = members.at(0);
         for (String id : new String[] {null, "", "x".repeat(2000)}) {
             assertThrows(IllegalArgumentException.class, () -> scheduler.cancel(id));
@@ -254,7 +254,7 @@ class SchedulerTest {
     }
 
     @Test
-    void a_job_is_run_once_and_all_members_know_how_it_ended() throws Exception {
+    void job_runs_once_and_all_members_report_the_same_result_and_output() throws Exception {
         JobSpec spec = JobSpec.shell("echo once >> " + folder + "/runs; echo said; exit 3");
         Job queued = get(members.at(2).submit(spec));
         assertEquals(queued.index(), get(members.at(0).submit(spec)).index(), "the same again is the same job");
@@ -273,7 +273,7 @@ class SchedulerTest {
     }
 
     @Test
-    void a_callback_cannot_wait_for_the_scheduler() {
+    void blocking_on_a_scheduler_future_in_a_group_callback_throws() {
         CompletableFuture<Scheduler> called = new CompletableFuture<>();
         CompletableFuture<Void> checked = called.thenAccept(scheduler -> List.of(
                         scheduler.submit(JobSpec.of("true")),
@@ -296,7 +296,7 @@ class SchedulerTest {
     }
 
     @Test
-    void another_job_of_the_same_id_is_refused_and_so_is_one_after_nothing() {
+    void duplicate_job_id_and_references_to_missing_jobs_are_rejected() {
         get(members.at(0).submit(JobSpec.of("true").id("x")));
 
         assertEquals(
@@ -310,7 +310,7 @@ class SchedulerTest {
     }
 
     @Test
-    void jobs_wait_for_those_before_them_and_are_skipped_if_one_fails() {
+    void jobs_wait_for_their_dependencies_and_are_skipped_if_one_fails() {
         Scheduler scheduler = members.at(0);
         get(scheduler.submit(
                 JobSpec.shell("sleep 0.2; echo 1 >> " + folder + "/order").id("first")));
@@ -329,7 +329,7 @@ class SchedulerTest {
     }
 
     @Test
-    void a_job_runs_where_it_is_to_run_or_waits() {
+    void job_runs_only_at_its_target_members_and_stays_queued_until_one_has_a_slot() {
         Scheduler scheduler = members.at(0);
         JobSpec spec = JobSpec.of("true");
         get(scheduler.submit(spec.id("named").at(JobTarget.member("b"))));
@@ -360,7 +360,7 @@ class SchedulerTest {
     }
 
     @Test
-    void a_job_is_cancelled_while_it_waits_and_while_it_runs_at_another_member() {
+    void queued_job_and_job_running_at_another_member_can_be_cancelled() {
         Scheduler scheduler = members.at(2);
         get(scheduler.submit(
                 JobSpec.shell("echo up; exec sleep 1000").id("long").at(JobTarget.member("a"))));
@@ -376,7 +376,7 @@ class SchedulerTest {
     }
 
     @Test
-    void what_a_member_ran_that_left_is_lost_unless_it_may_run_again() {
+    void job_is_lost_when_its_member_leaves_unless_it_allows_more_attempts() {
         Scheduler scheduler = members.at(2);
         String line = "echo $CONSORT_JOB $CONSORT_ATTEMPT >> " + folder + "/runs; [ -e " + folder
                 + "/go ] || exec sleep 1000";
@@ -397,7 +397,7 @@ class SchedulerTest {
     }
 
     @Test
-    void a_scheduler_that_is_opened_anew_sees_to_the_jobs_of_the_one_before() throws Exception {
+    void running_job_is_marked_as_lost_when_its_scheduler_is_reopened() throws Exception {
         Scheduler scheduler = members.at(2);
         get(scheduler.submit(
                 JobSpec.shell("echo up; exec sleep 1000").id("once").at(JobTarget.member("a"))));
@@ -414,7 +414,7 @@ class SchedulerTest {
     }
 
     @Test
-    void the_documented_example_does_what_it_says() throws Exception {
+    void nightly_report_example_from_the_documentation_succeeds() throws Exception {
         Job sent = get(new Nightly(members.at(2)).report(LocalDate.of(2026, 12, 17)));
 
         assertEquals(SUCCEEDED, sent.state());
@@ -424,7 +424,7 @@ class SchedulerTest {
     }
 
     @Test
-    void many_jobs_end_and_the_oldest_are_forgotten() {
+    void oldest_finished_jobs_are_removed_when_the_history_limit_is_exceeded() {
         int jobs = KEPT + 30;
         List<CompletableFuture<Job>> ended = new ArrayList<>();
         for (int i = 0; i < jobs; i++) {

@@ -63,7 +63,7 @@ class CommandProcessTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_command_has_its_directory_its_environment_its_exit_code_and_one_output(boolean hasNamespaces)
+    void command_gets_its_directory_and_environment_and_reports_exit_code_and_merged_output(boolean hasNamespaces)
             throws Exception {
         JobSpec spec = JobSpec.shell("pwd; echo \"$COLOUR\" $CONSORT_JOB $CONSORT_ATTEMPT $CONSORT_TOKEN >&2; exit 7")
                 .id("paint")
@@ -99,14 +99,14 @@ class CommandProcessTest {
     }
 
     @Test
-    void no_shell_looks_at_the_words_of_a_command() throws Exception {
+    void command_arguments_are_not_interpreted_by_a_shell() throws Exception {
         assertEquals(
                 "$HOME * '\n",
                 run(JobSpec.of("echo", "$HOME", "*", "'")).output().text());
     }
 
     @Test
-    void the_end_of_the_output_is_kept_and_the_rest_is_counted() throws Exception {
+    void only_the_end_of_the_output_is_kept_but_all_bytes_are_counted() throws Exception {
         ExitStatus status = run(JobSpec.shell("seq 100000").limits(JobLimits.NONE.output(14)));
 
         assertEquals("\n99999\n100000\n", status.output().text());
@@ -114,7 +114,7 @@ class CommandProcessTest {
     }
 
     @Test
-    void a_missing_program_is_the_commands_failure_but_a_missing_directory_is_not() throws Exception {
+    void missing_program_gives_exit_code_127_but_missing_directory_fails_the_start() throws Exception {
         ExitStatus status = run(JobSpec.of("no-such-command"));
 
         assertEquals(OptionalInt.of(127), status.exitCode());
@@ -131,7 +131,7 @@ class CommandProcessTest {
     }
 
     @Test
-    void limits_hold() throws Exception {
+    void memory_and_cpu_limits_are_enforced() throws Exception {
         ExitStatus hungry = run(JobSpec.shell("head -c 200000000 /dev/zero | tail -c 150000000 | wc -c")
                 .limits(JobLimits.NONE.memory(50 << 20)));
         ExitStatus busy = run(JobSpec.shell("while :; do :; done").limits(JobLimits.NONE.cpu(Duration.ofSeconds(1))));
@@ -141,7 +141,7 @@ class CommandProcessTest {
     }
 
     @Test
-    void a_time_limit_ends_a_command_without_an_environment() throws Exception {
+    void time_limit_kills_a_command_even_if_it_has_cleared_its_environment() throws Exception {
         ExitStatus status =
                 run(JobSpec.of("env", "-i", "sleep", "1002").limits(JobLimits.NONE.time(Duration.ofMillis(200))));
 
@@ -151,7 +151,7 @@ class CommandProcessTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void what_ignores_sigterm_is_killed(boolean hasNamespaces) throws Exception {
+    void process_that_ignores_sigterm_is_killed(boolean hasNamespaces) throws Exception {
         CommandProcess run =
                 startUp(JobSpec.shell((hasNamespaces ? "setsid " : "") + STUBBORN), launcher(hasNamespaces));
 
@@ -163,7 +163,7 @@ class CommandProcessTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"exit 0", "kill 0", "kill -KILL 0"})
-    void what_it_leaves_in_the_background_goes_with_it(String last) throws Exception {
+    void background_processes_are_killed_when_the_command_ends(String last) throws Exception {
         for (Containment.Launcher launcher : List.of(contained, PLAIN)) {
             ExitStatus status = end(start(JobSpec.shell("(" + STUBBORN + " &) | head -n 1; " + last), launcher));
 
@@ -185,7 +185,8 @@ class CommandProcessTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_program_may_say_good_bye_after_its_script_has_ended(boolean hasNamespaces) throws Exception {
+    void child_process_can_finish_its_sigterm_handler_after_its_parent_script_has_exited(boolean hasNamespaces)
+            throws Exception {
         CommandProcess run = startUp(
                 JobSpec.shell("sh -c 'trap \"sleep 0.2; echo bye; exit\" TERM; echo up; sleep 1002 & wait'; true"),
                 launcher(hasNamespaces));
@@ -198,7 +199,8 @@ class CommandProcessTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_pause_stops_every_writer_unless_a_checkpoint_is_open(boolean hasNamespaces) throws Exception {
+    void pause_fails_while_a_checkpoint_file_is_open_and_otherwise_stops_all_writes(boolean hasNamespaces)
+            throws Exception {
         String line =
                 "exec 3>restart; echo up; until [ -e close ]; do sleep 0.02; done; exec 3>&-; while :; do echo >>log; done";
         CommandProcess run = startUp(JobSpec.shell(line).checkpoint("restart", 1), launcher(hasNamespaces));

@@ -21,7 +21,7 @@ class MailboxTest {
     private Path folder;
 
     @Test
-    void neither_a_request_nor_a_reply_nor_the_directory_can_be_a_link() throws Exception {
+    void symbolic_links_in_place_of_a_request_a_reply_or_the_directory_are_not_followed() throws Exception {
         Path other = Files.createDirectory(folder.resolve("other"));
         Path secret = Files.writeString(other.resolve("a.request"), "secret");
         try (Mailbox mailbox = new Mailbox(folder.resolve("calls"))) {
